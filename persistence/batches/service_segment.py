@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from domain.context import CommandContext
-from persistence.batches.long_wait import LongWait
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Segment, refusal_or_raise
 from persistence.batches.service_session import ServiceSession, refuse_commit
 from persistence.engine import control_statements, errors
 from persistence.engine.database import Transaction
+from persistence.engine.deadlock_guard import DeadlockGuard
 
 
 class ServiceSegment(Segment):
@@ -30,7 +30,7 @@ class ServiceSegment(Segment):
 
     @contextmanager
     def service_command(
-        self, build_context: Callable[[], CommandContext], long_wait: LongWait | None
+        self, build_context: Callable[[], CommandContext], guard: DeadlockGuard | None
     ) -> Iterator[None]:
         """Enclose the command, and undo it if the block raises. The block calls `write_command`.
 
@@ -43,7 +43,7 @@ class ServiceSegment(Segment):
         session = self._service_session
         with errors.translate_write_errors():
             session.begin_command()
-        watcher = _Watcher(self._transaction, long_wait)
+        watcher = _Watcher(guard)
         try:
             with session.guarding_connection(), self._transaction.watched_by(watcher):
                 yield
@@ -102,15 +102,10 @@ class ServiceSegment(Segment):
 
 
 class _Watcher:
-    """Checks the statements of a command, and sees their errors before the handler can catch them.
+    """Checks the statements of a command, and sees their errors before a handler can."""
 
-    Attributes:
-        lock_error: The driver's error of its latest lock timeout or deadlock.
-    """
-
-    def __init__(self, transaction: Transaction, long_wait: LongWait | None) -> None:
-        self._transaction = transaction
-        self._long_wait = long_wait
+    def __init__(self, guard: DeadlockGuard | None) -> None:
+        self._guard = guard
         self._last_error: Exception | None = None
         self.lock_error: Exception | None = None
 
@@ -119,12 +114,11 @@ class _Watcher:
             if control_statements.begins_or_ends_transaction(statement):
                 refuse_commit()
             control_statements.refuse_session_wide_setting(statement)
-        if self._long_wait:
-            self._long_wait.prepare_statement(self._transaction)
 
     def note_error(self, error: Exception) -> None:
         self._last_error = error
-        if errors.is_lock_timeout_or_deadlock(error):
+        is_cancelled_in_deadlock = self._guard and self._guard.has_caused(error)
+        if is_cancelled_in_deadlock or errors.is_lock_timeout_or_deadlock(error):
             self.lock_error = error
 
     def locked_row(self) -> str | None:

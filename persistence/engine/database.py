@@ -267,9 +267,11 @@ class Database(AbstractContextManager["Database"]):
         if not isinstance(error, sa.exc.DBAPIError):
             return
         error.is_from_own_database = True  # type: ignore[attr-defined]  # our mark on a library's error
+        error_class = errors.classify_database_error(error)
         if context.connection and (watcher := _watcher_of(context.connection)):
             watcher.note_error(cast(Exception, context.original_exception))
-        error_class = errors.classify_database_error(error)
+            if watcher.lock_error is context.original_exception:  # perhaps by our own cancellation
+                error_class = errors.LockTimeout
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
@@ -435,7 +437,13 @@ def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any)
 
 
 class Watcher(Protocol):
-    """Sees the statements of a transaction, and the errors of the driver."""
+    """Sees the statements of a transaction, and the errors of the driver.
+
+    Attributes:
+        lock_error: The latest error that has ended a wait for a lock.
+    """
+
+    lock_error: Exception | None
 
     def before_statement(self, sql: str) -> None:
         """Take a statement of SQLAlchemy. An exception keeps it from running."""

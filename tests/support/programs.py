@@ -30,7 +30,7 @@ from tests.support.messages import message
 from tests.support.postgresql import WORKER, as_worker
 from tests.support.program_model import CARTS, KIOSK, KIOSKS, metadata
 from tests.support.statement_cache import share_compiled
-from worker import Aggregate
+from worker import Aggregate, Service, ServiceHandler
 from worker.amqp.intake import Delivery
 from worker.composition import compose
 from worker.consumer.pending import BatchSizer
@@ -70,6 +70,11 @@ def kiosk(*steps, id=1, **options):
     return Plan("kiosk", id, *steps, **options)
 
 
+def till(*steps, id=1):
+    """Return a command of an application service. Its steps have no aggregate."""
+    return Plan("till", id, *steps, type=0)
+
+
 @dataclass(frozen=True)
 class Program:
     """A project, and the commands that one consumer gets.
@@ -92,6 +97,10 @@ class Program:
     migration: Sequence[Any] = ()
     harmless_triggers: tuple[str, ...] = ()
     later: Sequence[Plan] = ()
+
+    @property
+    def has_service(self):
+        return any(plan.kind == "till" for plan in (*self.earlier, *self.batch, *self.later))
 
     def __str__(self):
         lines = [f"mapping: {self.mapping}"]
@@ -215,13 +224,42 @@ def _build_entry(kind, mapping_name=None):
     )
 
 
+@dataclass(frozen=True, kw_only=True)
+class Use0(Command):
+    till_id: int
+    number: int
+    tags: list[str]
+
+
+class Tills(ServiceHandler):
+    @dataclass(frozen=True, kw_only=True)
+    class Used:
+        number: int
+
+    def __init__(self, unit):
+        self.unit = unit
+
+    @handles(Use0)
+    def use(self, command):
+        runner = _RUNNER.get()
+        scope = runner.scopes[command.number] = Scope(runner, self.unit, command)
+        scope.run(runner.plans[command.number].steps)
+        return self.done(self.Used(number=command.number))
+
+
+TILLS = Service("till", Tills, "till_id", dependencies=lambda unit, _: {"unit": unit})
+
+
 @cache
-def _build_component(mapping_name, harmless_triggers):
+def _build_component(mapping_name, harmless_triggers, has_service):
     entries = (
         _build_entry("cart", mapping_name),
         _build_entry("kiosk", mapping_name if mapping_name in KIOSKS else None),
     )
-    component = compose(settings(max_attempts=1), entries, harmless_triggers=harmless_triggers)
+    services = [TILLS] if has_service else []
+    component = compose(
+        settings(max_attempts=1), entries, services=services, harmless_triggers=harmless_triggers
+    )
     component.database.dispose()  # Each run brings its own.
     return component
 
@@ -337,7 +375,9 @@ class Runner:
         self.schema.close()
 
     def _run(self, program, apply):
-        self._component = _build_component(program.mapping, program.harmless_triggers)
+        self._component = _build_component(
+            program.mapping, program.harmless_triggers, program.has_service
+        )
         self._component.database = self.database
         self.cart_entry = _build_entry("cart", program.mapping)
         _RUNNER.set(self)

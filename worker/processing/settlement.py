@@ -288,8 +288,8 @@ class Settlement:
         assert isinstance(segment, ServiceSegment)
         assert self._service_locks is not None
         with (
-            self._service_locks.running(item) as long_wait,
-            segment.service_command(partial(self._context_of, item), long_wait),
+            self._service_locks.running(item) as deadlock_guard,
+            segment.service_command(partial(self._context_of, item), deadlock_guard),
             self._guard,
         ):
             events = self._dispatcher.handle(command)  # The project's handler runs here.

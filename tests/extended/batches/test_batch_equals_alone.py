@@ -10,7 +10,7 @@ has one or two dangers, each with its own type of command, and its other command
 import os
 from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import cache
 from random import Random
@@ -91,6 +91,7 @@ from tests.support.programs import (
     Plan,
     Program,
     Runner,
+    till,
 )
 
 SEEDS_PER_TEST = 40
@@ -126,6 +127,8 @@ LINES = [add_line("tea"), add_line("cake"), add_line("bun"), drop_line("tea")]
 PARCELS = [add_parcel(7), add_parcel(8), drop_parcel(7), tag_parcels("a")]
 READ_RECEIPTS = ask(select(func.sum(receipts.c.id * receipts.c.amount)))
 HARMLESS = [*ENTRY, ask(LEDGER_SUM), READ_RECEIPTS, execute(RAISE_AMOUNTS), tag("a"), show("seat")]
+
+SERVICE_STEPS = [*ENTRY, ask(LEDGER_SUM), ask(CARTS_SUM), execute(DOUBLE), READ_RECEIPTS]
 
 
 @cache
@@ -295,6 +298,18 @@ class Generator:
             batch, self._needed("schema"), self._mapping, self._needed("factory"), earlier
         )
 
+    def program_with_service(self):
+        """Return a program with commands of an application service between the others."""
+        program = self.program()
+        random = self._random
+        batch = list(program.batch)
+        for _ in range(random.randint(1, 4)):
+            new_rows = adding(Receipt, id=random.randrange(4, 9))
+            steps = random.sample([*SERVICE_STEPS, *new_rows], random.randint(1, 3))
+            steps += random.choice([[], [], [reject()], [crash()]])
+            batch.insert(random.randint(0, len(batch)), till(*steps, id=random.randint(1, 2)))
+        return replace(program, batch=batch)
+
     def _has_each_danger(self, batch):
         types = {plan.type for plan in batch if plan.type >= FIRST_DANGEROUS_TYPE}
         return len(types) == len(self.dangers)
@@ -360,10 +375,13 @@ def runs():
 
 
 @pytest.mark.parametrize(("database", "seeds"), runs(), indirect=["database"])
-def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alone(database, seeds):
+@pytest.mark.parametrize("build", [Generator.program, Generator.program_with_service])
+def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alone(
+    database, seeds, build
+):
     with closing(Runner(database)) as runner:
         for seed in seeds:
-            program = Generator(seed, database).program()
+            program = build(Generator(seed, database))
             try:
                 runner.schema.create(program)
                 assert runner.in_batches(program) == runner.one_by_one(program)

@@ -4,15 +4,15 @@ These rows cannot be locked beforehand, so a command meets their locks in the mi
 """
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from datetime import timedelta
 from math import inf
 from time import monotonic
 from uuid import UUID
 
-from persistence.batches.long_wait import LongWait
+from persistence.engine.deadlock_guard import DeadlockGuard
 from persistence.engine.errors import CommandLocked
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId
 from worker.processing.decoding import DecodedMessage, MessageBatch, aggregate_of_message_type
@@ -23,7 +23,6 @@ from worker.processing.locks.locked_commands import BusyRow, LockedCommands
 MAX_SERVICE_COMMANDS = 50
 MAX_HOLDING_SECONDS = 0.2  # after the first such command of a batch
 BRIEF_LOCK_WAIT_SECONDS = 0.01  # after one of them has met a lock
-_UNKNOWN_TIMEOUT = inf
 
 
 def split_at_limit(component: Component, batch: MessageBatch) -> tuple[MessageBatch, MessageBatch]:
@@ -69,22 +68,20 @@ class ServiceLocks:
         self._usual_timeout = policy.timeout or FURTHER_LOCK_WAIT_SECONDS
         self._timeout = policy.timeout
         self._busy_row = policy.busy_row
-        self._has_met_lock = False
+        self._timeout_of_commands = self._usual_timeout
         self.ends_at = inf
         self.waited_seconds = 0.0
 
     @contextmanager
-    def running(self, item: DecodedMessage) -> Iterator[LongWait | None]:
-        """Enclose a command. Yield its long wait, if the batch was made for its busy row."""
+    def running(self, item: DecodedMessage) -> Iterator[DeadlockGuard | None]:
+        """Enclose a command. If it waits long for its busy row, yield the guard of that wait."""
         row = self._take_busy_row(item)
-        self._set_timeout()
-        long_wait = None
-        if row:
-            long_wait = LongWait(row.wait_seconds, FURTHER_LOCK_WAIT_SECONDS)
-            self._timeout = _UNKNOWN_TIMEOUT
+        self._set_timeout(row.wait_seconds if row else self._timeout_of_commands)
+        guard = DeadlockGuard(batch_of(self._unit).transaction) if row else None
         started_at = monotonic()
         try:
-            yield long_wait
+            with guard or nullcontext():
+                yield guard
         except CommandLocked:
             self._note_lock(row, monotonic() - started_at)
             raise
@@ -102,8 +99,8 @@ class ServiceLocks:
 
     def end(self) -> None:
         """Let the batch's own writes wait as usual."""
-        if self._timeout not in (None, self._usual_timeout):
-            self._unit.set_lock_timeout(self._usual_timeout)
+        if self._timeout is not None:
+            self._set_timeout(self._usual_timeout)
 
     def _take_busy_row(self, item: DecodedMessage) -> BusyRow | None:
         """Return the busy row for the first command only, before which no such row is held."""
@@ -112,14 +109,13 @@ class ServiceLocks:
         return row if row and row.aggregate == self._key_of(item) else None
 
     def _note_lock(self, row: BusyRow | None, seconds: float) -> None:
-        self._has_met_lock = True
-        self._set_timeout()
+        self._timeout_of_commands = BRIEF_LOCK_WAIT_SECONDS
+        self._set_timeout(BRIEF_LOCK_WAIT_SECONDS)  # also for the commands of aggregates
         self.waited_seconds += seconds
         if row:
             self._locked_commands.note_vain_wait(row, seconds)
 
-    def _set_timeout(self) -> None:
-        timeout = BRIEF_LOCK_WAIT_SECONDS if self._has_met_lock else self._usual_timeout
+    def _set_timeout(self, timeout: float) -> None:
         if timeout != self._timeout:
             self._unit.set_lock_timeout(timeout)
             self._timeout = timeout
