@@ -61,6 +61,7 @@ nav:
   - All pages: index.md
   - How-to guides:
       - Model:
+          - Begin without an aggregate: how-to/application-service.md
           - Set a deadline: how-to/deadline.md
           - Change a second aggregate: how-to/second-aggregate.md
           - Change two aggregates in one command: how-to/two-aggregates.md

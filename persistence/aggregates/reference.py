@@ -13,6 +13,8 @@ AGGREGATE_TYPE_HEADER = "aggregate-type"
 AGGREGATE_VERSION_HEADER = "aggregate-version"
 # The property of a dead letter with the `key` of its aggregate, where the body does not tell it.
 AGGREGATE_KEY_PROPERTY = "aggregate_id"
+# That with the key of an application service as text, for which a search goes through the letters.
+SERVICE_KEY_PROPERTY = "service_key"
 
 _UUID_VERSION_OF_HASHED_IDS = 8
 

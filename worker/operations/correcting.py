@@ -5,7 +5,7 @@ from typing import Any
 from uuid import uuid4
 
 from domain.ids import derive_command_id
-from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
+from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY, SERVICE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.encoding import decode_origin
 from persistence.waiting.kinds import FROM_SENDER
@@ -108,7 +108,8 @@ def _properties_for_new_body(letter: DeadLetterView) -> dict[str, Any]:
     properties = {
         name: value
         for name, value in letter.properties.items()
-        if not name.startswith("content_") and name != AGGREGATE_KEY_PROPERTY
+        if not name.startswith("content_")
+        and name not in (AGGREGATE_KEY_PROPERTY, SERVICE_KEY_PROPERTY)
     }
     headers = properties.get("headers", {})
     properties["headers"] = {

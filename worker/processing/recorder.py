@@ -24,6 +24,7 @@ from persistence.aggregates.reference import (
     AGGREGATE_KEY_PROPERTY,
     AGGREGATE_TYPE_HEADER,
     AGGREGATE_VERSION_HEADER,
+    SERVICE_KEY_PROPERTY,
 )
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.store import DeadLetter, DeadLetterView
@@ -112,7 +113,8 @@ class Recorder:
         Only `reply_to` is told if the message has no `command_id`, or one that another command has
         or may use.
         """
-        self._unit.dead_letters.add(self._with_aggregate_key(item, dead_letter))
+        stored = self._with_service_key(item, self._with_aggregate_key(item, dead_letter))
+        self._unit.dead_letters.add(stored)
         event = CommandFailed(
             command_id=item.command_id,
             command_type=item.message.type or "",
@@ -188,8 +190,15 @@ class Recorder:
             and aggregate_uuid(aggregate.name, written_id) == key
         ):
             return dead_letter
-        properties = {**dead_letter.command.properties, AGGREGATE_KEY_PROPERTY: str(key)}
-        return replace(dead_letter, command=replace(dead_letter.command, properties=properties))
+        return _with_property(dead_letter, AGGREGATE_KEY_PROPERTY, str(key))
+
+    def _with_service_key(self, item: DecodedMessage, dead_letter: DeadLetter) -> DeadLetter:
+        """Keep the key of an application service, which a body may lack, as it does `all`."""
+        services = self._component.definition.services
+        subject = self.subject_of(item) if services else None
+        if subject and any(service.name == subject.type for service in services):
+            return _with_property(dead_letter, SERVICE_KEY_PROPERTY, subject.id)
+        return dead_letter
 
     def _record_outcome(
         self,
@@ -388,6 +397,11 @@ class Recorder:
 def last_error_of(letter: DeadLetter | DeadLetterView) -> str:
     """Return the reason of a dead letter in one line, as a waiting command has its error."""
     return describe_failed_attempt(mask_secrets(letter.reason), None)
+
+
+def _with_property(dead_letter: DeadLetter, name: str, value: str) -> DeadLetter:
+    properties = {**dead_letter.command.properties, name: value}
+    return replace(dead_letter, command=replace(dead_letter.command, properties=properties))
 
 
 def _changes_only(subject: Subject | None, outcome: OutgoingMessage, details: Details) -> bool:

@@ -21,6 +21,7 @@ from tests.support.new_project import NewProject
 from tests.support.project import PACKAGES, ROOT, environment
 
 JOINED_PAGES = (
+    "application-service",
     "ask-another-component",
     "child-rows",
     "deadline",
@@ -47,6 +48,9 @@ EXAMPLES_WITH_OWN_TESTS = (
     "smallest",
     "publisher",
     "publish",
+    # tests/extended/services runs these.
+    "joined session",
+    "raise again",
     # test_web_api_page.py runs these, as a second program.
     "finished club/app.py",
     "waiting route",
@@ -73,6 +77,7 @@ def join_entries(name: str) -> tuple[Any, ...]:
 
 
 AGGREGATES = join_entries("AGGREGATES")
+SERVICES = join_entries("SERVICES")
 TASK_HANDLERS = join_entries("TASK_HANDLERS")
 SCHEDULES = join_entries("SCHEDULES")
 SUBSCRIPTIONS = join_entries("SUBSCRIPTIONS")

@@ -62,6 +62,12 @@ def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[
 
 def find_aggregate_name_conflicts(name: NameSpellings, id_type: type = UUID) -> Iterator[str]:
     """Yield a message for each file, table or identifier that a new aggregate clashes with."""
+    for service in read_services(load_aggregates_module()):
+        if service.name == name.package:
+            yield "an application service has it"
+        if name.table in service.metadata.tables:
+            yield f"the application has the table {name.table}"
+
     for path in sample.possible_aggregate_file_paths(name):
         # A module and a package of the same name would hide each other.
         alternative = path.removesuffix(".py") if path.endswith(".py") else f"{path}.py"
@@ -72,11 +78,6 @@ def find_aggregate_name_conflicts(name: NameSpellings, id_type: type = UUID) -> 
         if module in HOOK.modules:
             yield f"it would hide {module}, which earlier releases offered"
 
-    for service in read_services(load_aggregates_module()):
-        if service.name == name.package:
-            yield "an application service has it"
-        if name.table in service.metadata.tables:
-            yield f"the application has the table {name.table}"
     history.import_all_table_modules()
     if name.table in metadata.tables:
         yield f"the table {name.table} already exists"

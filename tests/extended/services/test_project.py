@@ -1,0 +1,158 @@
+"""A new project with the application service of the manual: its tests, migrations and scaffold."""
+
+from textwrap import indent
+
+import pytest
+
+from tests.support import pages
+from tests.support.new_project import NewProject
+
+PAGE = "how-to/application-service.md"
+MORE_COMMANDS = """
+from datetime import timedelta
+from sqlalchemy import create_engine, func, select, update
+from sqlalchemy.orm import Session
+from domain import InternalCommand
+
+
+@message
+class BookByOldCode(Command):
+    wallet_id: int
+    cents: int
+
+
+@message
+class Ask(Command):
+    wallet_id: int
+    how: str
+
+
+@message
+class Double(InternalCommand):
+    wallet_id: int
+
+
+def book_and_commit(session, wallet_id, cents):
+    session.get_one(Wallet, wallet_id).cents += cents
+    session.commit()
+
+
+def double_later(event: Wallets.Booked, wallet_id: int):
+    return Double(wallet_id=wallet_id)
+
+
+class MoreWallets(Wallets):
+    def __init__(self, factor):
+        self.factor = factor
+        self.first_session = self.session
+
+    @handles(BookByOldCode)
+    def book_by_old_code(self, command):
+{joined}
+        return self.done()
+
+    @handles(Double)
+    def double(self, command):
+        assert self.session is self.first_session
+        self.session.execute(update(Wallet).values(cents=Wallet.cents * self.factor))
+        return self.done()
+
+    @handles(Ask)
+    def ask(self, command):
+        if command.how == "function":
+            self.session.execute(select(func.withdraw(1)))
+        engine = create_engine("sqlite://")
+        with engine.begin() as connection:
+            connection.execute(select(1))
+        engine.dispose()
+        return self.done()
+
+
+SERVICES = (
+    Service("wallet", MoreWallets, "wallet_id", Base.metadata, lambda *_: dict(factor=2)),
+)
+REACTIONS = (double_later,)
+"""
+TESTS = """
+import pytest
+from sqlalchemy import insert, select
+
+from shop.component import Ask, Book, BookByOldCode, MoreWallets
+from shop.models import Wallet
+
+
+@pytest.fixture
+def cents(world):
+    world.execute(insert(Wallet).values(id=world.id, cents=1))
+    return lambda: world.database.read(select(Wallet.cents))[0][0]
+
+
+def test_code_that_commits(world, cents):
+    world.handle(BookByOldCode(wallet_id=world.id, cents=2))
+    assert (cents(), world.published[0].type) == (3, "CommandAccepted")
+
+
+def test_a_reaction_with_a_replaced_dependency(world, cents):
+    heard = []
+    world.facade.commands.register(heard.append)
+    world.replace(MoreWallets, factor=10)
+    world.handle(Book(wallet_id=world.id, cents=2))
+    world.advance()
+    assert (cents(), [event.balance for event in heard]) == (30, [3])
+
+
+def test_explore(world, cents):
+    seen = set()
+    bookings = [Book(wallet_id=world.id, cents=2), BookByOldCode(wallet_id=world.id, cents=10)]
+    world.explore(lambda: seen.add(cents()), commands=[*bookings, Book(wallet_id=9, cents=1)])
+    assert (seen, cents()) == ({16, 26}, 1)
+
+
+def test_a_missing_function(world):
+    with pytest.raises(Exception, match="world_database_url") as raised:
+        world.handle(Ask(wallet_id=1, how="function"))
+    assert "withdraw" in raised.value.__notes__[0]
+
+
+def test_no_view(world):
+    for of in (None, "wallet"):
+        with pytest.raises(LookupError, match="Query its tables"):
+            world.view(1, of)
+
+
+def test_wire(wire):
+    assert wire.send("wallet.Book", wallet_id=1, cents=1)[0].type == "CommandRejected"
+
+
+def test_another_engine(world):
+    world.handle(Ask(wallet_id=1, how="engine"))
+"""
+
+
+@pytest.fixture
+def project(tmp_path, postgresql_database):
+    project = NewProject(tmp_path, DATABASE_URL=postgresql_database, DATABASE_SCHEMA="shop")
+    for path, text in pages.files(PAGE).items():
+        project.write(path, text)
+    return project
+
+
+def test_the_testing_kit_knows_application_services(project):
+    joined = indent(pages.example(PAGE, "joined session"), " " * 8)
+    component = pages.files(PAGE)["shop/component.py"] + MORE_COMMANDS.format(joined=joined)
+    project.write("shop/component.py", component)
+    project.write("tests/test_more.py", TESTS)
+    output = project.call("pytest tests/test_more.py")
+    assert "20 passed" in output
+    assert "The handler of wallet.Ask commits by another engine" in output
+    assert "wallet.BookByOldCode" not in output
+
+
+def test_migrations_leave_its_tables_alone_and_an_aggregate_can_be_added(project):
+    project.call("shop migrate")
+    assert "an application service has it" in project.refusal("shop new aggregate wallet")
+    assert "the application has the table bookings" in project.refusal("shop new aggregate booking")
+    project.call("shop new aggregate order", "shop migrate")
+    migrations = (project.folder / "shop/persistence/migrations").glob("0*.py")
+    assert not [path for path in migrations if "wallets" in path.read_text()]
+    project.call("pytest -k 'not first_business_rule'", "mypy")
