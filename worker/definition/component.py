@@ -125,9 +125,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         SettingsError: The module has neither `AGGREGATES` nor `SERVICES`, or a list is not a tuple.
     """
     if not lists_entries(module):
-        raise SettingsError(
-            f"AGGREGATES: the module {module.__name__} has no AGGREGATES and no SERVICES."
-        )
+        raise SettingsError(f"AGGREGATES: the module {module.__name__} has no AGGREGATES.")
     return ComponentDefinition(
         aggregates=_read_entries(module, "AGGREGATES"),
         services=read_services(module),

@@ -8,6 +8,7 @@ from persistence.engine.database import Database
 from persistence.tables import dead_letters, outbox
 from tests.sample import purses, with_purse_aggregate, with_services
 from tests.sample.purses import Book
+from tests.sample.things import THING
 from tests.support import interpreter, pages
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
@@ -19,6 +20,8 @@ from worker import Client, compose
 from worker.amqp.shards import routing_key
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
+from worker.tooling.contract.comparison import compare_asyncapi_documents
+from worker.tooling.contract.document import build_asyncapi_document
 
 COUNT = 30
 
@@ -154,6 +157,15 @@ def test_the_catalogue_promises_no_version_and_its_check_allows_the_aggregate(
     (tmp_path / "old.json").write_text(document)
     monkeypatch.setenv("AGGREGATES", with_purse_aggregate.__name__)
     succeeding("catalog", "check", "old.json")
+
+
+def test_the_first_application_service_breaks_no_contract():
+    old, new = (
+        build_asyncapi_document(compose(settings(), [THING], services=services), "1")
+        for services in ((), with_services.SERVICES)
+    )
+    rules = {finding.rule.id for finding in compare_asyncapi_documents(old, new)}
+    assert rules == {"command-added", "event-added", "service-added"}
 
 
 def test_a_shard_keeps_the_commands_of_its_keys(url, database):

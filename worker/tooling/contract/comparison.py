@@ -27,6 +27,9 @@ _REMEDY_FOR_REMOVED_INTERNAL_COMMAND = (
     " (docs/how-to/change-a-message.md)."
 )
 
+# The outcomes of all earlier commands keep the header, and no project could add a version here.
+_CHANGE_BY_FIRST_SERVICE = ("CommandAccepted", "new-version", "field-uncertain")
+
 # The JSON Schemas of a message, each with the word for one of its members in a finding.
 _FIELD_LABEL_BY_MESSAGE_SECTION = {
     "payload": "field",
@@ -197,6 +200,8 @@ def _compare_message_definitions(
             if kind == "required-field-added":
                 change = "field-required" if is_command else "field-added"
             rule = COMPATIBILITY_RULES_BY_ID.get(f"{side}-{change}", harmless_rule)
+            if (new["name"], path, kind) == _CHANGE_BY_FIRST_SERVICE:
+                rule = COMPATIBILITY_RULES_BY_ID["service-added"]
             where = _describe_message_field_location(new, member_noun, path)
             findings.append(ContractChangeFinding(rule, where, detail))
         # One change can both narrow and widen a field. It is not harmless then.

@@ -97,6 +97,10 @@ def coded(*codes: str) -> Change:
     return lambda now: now["components"]["messages"]["CommandFailed"].update({"x-codes": said})
 
 
+def without_new_version(said: Said) -> None:
+    said["components"]["messages"]["CommandAccepted"]["headers"]["required"].remove("new-version")
+
+
 def replied(now: Said) -> None:
     replies = now["operations"]["thing.Create"]["reply"]["messages"]
     replies.append({"$ref": "#/channels/replies/messages/thing.Extra"})
@@ -165,6 +169,7 @@ CHANGES: dict[str, Change | tuple[Change, Change]] = {
     "code-added": (coded("failed"), coded("failed", "odd")),
     "code-removed": (coded("failed", "odd"), coded("failed")),
     "reply-added": replied,
+    "service-added": without_new_version,
     "internal-field-added": (internal(), internal("text", text=TEXT)),
     "internal-computed-field-added": (internal(), internal(text=TEXT)),
     "internal-widened": (internal(text=TEXT), internal(text={**TEXT, "maxLength": 11})),

@@ -112,7 +112,7 @@ def test_a_wrong_entry_says_what_to_do(arguments, words):
 @pytest.mark.parametrize(
     ("lists", "words"),
     [
-        ({}, "no AGGREGATES and no SERVICES"),
+        ({}, "has no AGGREGATES"),
         ({"SERVICES": PURSES}, "Add a comma"),
         ({"SERVICES": (Purses,)}, "SERVICES lists Purses"),
         ({"SERVICES": (PURSES, THING)}, "SERVICES lists Aggregate"),
