@@ -10,6 +10,7 @@ from persistence.aggregates.reference import AggregateReference
 from persistence.columns import metadata
 from persistence.columns.custom_types import is_custom
 from persistence.engine.database import Database
+from persistence.engine.errors import PersistenceError
 from persistence.mapping import Mapping, foreign_mappings
 from persistence.search.person_search import PersonSearch
 from persistence.search.personal_data import PersonalData
@@ -39,6 +40,17 @@ def project_tables(
     mapped = [mapping.table for mapping in foreign_mappings(mappings)]
     of_services = [table for owner in service_metadata for table in owner.tables.values()]
     return list(dict.fromkeys(own + mapped + of_services))
+
+
+def unreadable_tables(database: Database, owners: Iterable[sa.MetaData]) -> list[sa.Table]:
+    """Return those tables of applications that are missing, forbidden, or unlike their models."""
+    unreadable = []
+    for table in (table for owner in owners for table in owner.tables.values()):
+        try:
+            database.read(sa.select(table).where(sa.false()))
+        except PersistenceError:  # An outage will also stop the search of our own tables.
+            unreadable.append(table)
+    return unreadable
 
 
 def unsearchable_columns(tables: Iterable[sa.Table]) -> list[str]:

@@ -5,6 +5,7 @@ The command runs in a savepoint, and is written whole before the next begins. So
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 
 from domain.context import CommandContext
 from persistence.batches.proof.catalogue import Catalogue
@@ -15,14 +16,27 @@ from persistence.engine.database import Transaction
 from persistence.engine.deadlock_guard import DeadlockGuard
 
 
+@dataclass
+class Effects:
+    """What a command has done that concerns the later ones of its batch."""
+
+    savepoint_count: int = 1
+    may_have_set_timeout: bool = False
+
+
 class ServiceSegment(Segment):
-    """Runs one command on an ordinary session. It may read aggregates, but never writes them."""
+    """Runs one command on an ordinary session. It may read aggregates, but never writes them.
+
+    Attributes:
+        effects: What the command has done to the transaction of its batch.
+    """
 
     def __init__(
         self, transaction: Transaction, component: str, alive: Callable[[], None], previous: Segment
     ) -> None:
         super().__init__(transaction, component, alive, previous)
         self._service_session = ServiceSession(transaction)
+        self.effects = Effects()
 
     @property
     def project_session(self) -> ServiceSession:
@@ -43,7 +57,7 @@ class ServiceSegment(Segment):
         session = self._service_session
         with errors.translate_write_errors():
             session.begin_command()
-        watcher = _Watcher(guard)
+        watcher = _Watcher(session, self.effects, guard)
         try:
             with session.guarding_connection(), self._transaction.watched_by(watcher):
                 yield
@@ -104,7 +118,11 @@ class ServiceSegment(Segment):
 class _Watcher:
     """Checks the statements of a command, and sees their errors before a handler can."""
 
-    def __init__(self, guard: DeadlockGuard | None) -> None:
+    def __init__(
+        self, session: ServiceSession, effects: Effects, guard: DeadlockGuard | None
+    ) -> None:
+        self._session = session
+        self._effects = effects
         self._guard = guard
         self._last_error: Exception | None = None
         self.lock_error: Exception | None = None
@@ -114,6 +132,9 @@ class _Watcher:
             if control_statements.begins_or_ends_transaction(statement):
                 refuse_commit()
             control_statements.refuse_session_wide_setting(statement)
+        self._session.note_statement(sql)
+        self._effects.savepoint_count += sql.startswith("SAVEPOINT")
+        self._effects.may_have_set_timeout |= "lock_timeout" in sql.lower()
 
     def note_error(self, error: Exception) -> None:
         self._last_error = error

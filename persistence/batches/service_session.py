@@ -8,6 +8,7 @@ from sqlalchemy import Connection, NestedTransaction
 from sqlalchemy.orm import Session, SessionTransaction
 
 from persistence.engine.database import Transaction
+from persistence.engine.errors import StatementRefused
 from persistence.engine.row_buffer import RowBuffer
 
 
@@ -28,6 +29,9 @@ class ServiceSession(Session):
         self._connection = transaction.connection
         self._savepoint: NestedTransaction | None = None
         self._has_ended = False
+        # The statement that would undo its writes, for each savepoint of another session with some.
+        self._harmful_rollbacks: set[str] = set()
+        self._has_lost_write = False
         # It joins the newest savepoint, and its commit leaves that open.
         super().__init__(
             self._connection, expire_on_commit=False, join_transaction_mode="rollback_only"
@@ -35,12 +39,21 @@ class ServiceSession(Session):
 
     # For the project
 
-    def get_bind(self, *_: Any, **__: Any) -> Connection:
+    def get_bind(self, mapper: Any = None, *, clause: Any = None, **_: Any) -> Connection:
         if self._has_ended:
             raise RuntimeError(
                 "The session of an application service was kept beyond its command. Each command"
                 " has its own: take `self.session` again."
             )
+        is_write = mapper is not None if clause is None else not clause.is_select
+        newest = self._connection.get_nested_transaction()
+        if (
+            is_write
+            and newest
+            and newest is not self._savepoint
+            and not self.in_nested_transaction()
+        ):
+            self._harmful_rollbacks.add(_rollback_to(newest))
         return self._connection
 
     def begin(self, nested: bool = False) -> SessionTransaction:
@@ -71,7 +84,15 @@ class ServiceSession(Session):
     def begin_command(self) -> None:
         if self.in_transaction():  # A factory has used the session.
             self.write_command()
+        if self._connection.in_nested_transaction():  # Its release would end the command's too.
+            raise StatementRefused(
+                "A function in `dependencies` has left a savepoint open. Let it close or commit"
+                " the session that it has used."
+            )
         self._savepoint = self._connection.begin_nested()
+
+    def note_statement(self, sql: str) -> None:
+        self._has_lost_write |= sql in self._harmful_rollbacks
 
     @contextmanager
     def guarding_connection(self) -> Iterator[None]:
@@ -86,6 +107,12 @@ class ServiceSession(Session):
     def write_command(self) -> None:
         """Flush, and call the hooks that a commit calls."""
         super().commit()
+        if self._has_lost_write:
+            raise RuntimeError(
+                "`self.session` has written inside the savepoint of another session, which has then"
+                " rolled back. Call `self.session.flush()` before you use that session, and change"
+                " nothing by `self.session` until it is closed."
+            )
 
     def keep_command(self) -> None:
         """Leave the savepoint to the commit of the batch, which saves a round trip."""
@@ -104,7 +131,8 @@ class ServiceSession(Session):
             savepoint.rollback()
         elif has_failed_flush:  # That has rolled back, but the connection may have been used since.
             self._forget_savepoints()
-            self._connection.exec_driver_sql(f"ROLLBACK TO SAVEPOINT {savepoint._savepoint}")
+            self._connection.exec_driver_sql(_rollback_to(savepoint))
+        self._has_lost_write = False
 
     def end(self) -> None:
         """Close the session at the end of its segment."""
@@ -117,6 +145,10 @@ class ServiceSession(Session):
         while (newest := self._connection.get_nested_transaction()) and newest is not after:
             newest.is_active = False
             newest.close()
+
+
+def _rollback_to(savepoint: NestedTransaction) -> str:
+    return f"ROLLBACK TO SAVEPOINT {savepoint._savepoint}"
 
 
 @contextmanager

@@ -1,11 +1,13 @@
 """`forget`: erases one person's data from the component's tables."""
 
 from collections import Counter
+from typing import Any
 
 import click
 
-from persistence.aggregates.erasure import project_tables, unsearchable_columns
+from persistence.aggregates.erasure import project_tables, unreadable_tables, unsearchable_columns
 from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
 from persistence.operations.erasure import Findings
 from persistence.operations.status import read_misaddressed_commands
@@ -56,7 +58,8 @@ def erase_personal_data(
         aggregates (object): The number of matching rows in each table of an aggregate or of an
             application service. These stay.
         unsearched (array of string): The columns of such tables in which data may remain unseen,
-            because they have a custom type.
+            because they have a custom type. Also the tables of application services that could not
+            be read.
         waiting (array of object): The aggregates whose commands the erasure cancels.
         waiting[].aggregate_type (string): The type of the aggregate.
         waiting[].aggregate_id (string): Its id. Even an integer id is a string.
@@ -76,7 +79,7 @@ def erase_personal_data(
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
         definition = actions.component.definition
-        tables = project_tables(definition.mappings, definition.service_metadata)
+        tables, unread_names = _find_tables(definition, actions.reader)
         if aggregate_type is None:
             traces = actions.find_personal_data(search_text)
             unsearched = unsearchable_columns(tables)
@@ -95,6 +98,7 @@ def erase_personal_data(
         if not is_json_requested():
             _print_matching_row_counts(findings, aggregate_counts)
             _print_unsearched_columns(unsearched)
+            _print_unread_tables(unread_names)
             _print_words(findings.words)
             _print_owners(owners)
             _print_follow_up_counts(findings.follow_ups)
@@ -120,7 +124,7 @@ def erase_personal_data(
             "errors": findings.errors,
             "words": dict(findings.words.most_common(MAX_SHOWN_WORDS)),
             "aggregates": aggregate_counts,
-            "unsearched": unsearched,
+            "unsearched": unsearched + unread_names,
             "waiting": [
                 {"aggregate_type": owner.type, "aggregate_id": owner.id, "commands": count}
                 for owner, count in owners.most_common()
@@ -140,6 +144,14 @@ def erase_personal_data(
             " have arrived meanwhile. Matching incoming and waiting commands were cancelled, but"
             " nothing else was erased. Run this command again when the messages have been sent."
         )
+
+
+def _find_tables(definition: ComponentDefinition, reader: Database) -> tuple[list[Any], list[str]]:
+    """Return the project's tables to search, and the names of those that cannot be read."""
+    unread = unreadable_tables(reader, definition.service_metadata)
+    tables = project_tables(definition.mappings, definition.service_metadata)
+    readable = [table for table in tables if table not in unread]
+    return readable, [table.fullname for table in unread]
 
 
 def _warn_if_service(definition: ComponentDefinition, name: str) -> None:
@@ -164,6 +176,14 @@ def _print_unsearched_columns(columns: list[str]) -> None:
         click.echo(
             f"These columns could not be searched: {escape_line(', '.join(columns))}. Their types"
             " may encode a value, and only the stored form was read. The data may remain there."
+        )
+
+
+def _print_unread_tables(names: list[str]) -> None:
+    if names:
+        click.echo(
+            f"These tables could not be read: {escape_line(', '.join(names))}. They are missing,"
+            " differ from their models, or need the right SELECT. The data may remain there."
         )
 
 

@@ -165,7 +165,7 @@ def read_services(module: ModuleType) -> tuple[Service, ...]:
             name = getattr(entry, "__name__", type(entry).__name__)
             raise SettingsError(
                 f"SERVICES lists {name}. Each entry must have the form"
-                ' `Service(name="wallet", handler=Wallets, key="wallet_id")`.'
+                ' `Service("wallet", Wallets, "wallet_id")`.'
             )
     return entries
 

@@ -55,6 +55,11 @@ class Entry(ABC):
         """Its own public events."""
 
     @property
+    def has_order(self) -> bool:
+        """Whether some of its commands belong together, and so to one shard."""
+        return True
+
+    @property
     def snapshot_class(self) -> type[Snapshot] | None:
         """The class of its snapshot messages, or None if it offers none."""
         return None

@@ -39,9 +39,10 @@ ONLY_KEY = "all"  # stands for the key of an application service that has none
 
 _REQUIRED: Any = object()
 _RESERVED_NAMES = frozenset({"commands", "context", "done", "handle", "now", "session"})
+# Messages avoid `key=`, whose value would be masked as a secret.
 _KEY_ADVICE = (
-    'Name the field whose equal values must keep their order, as in key="wallet_id". Pass key=None'
-    ' for one order of all commands, or key="command_id" for no order.'
+    'Set `key` to the field whose equal values must keep their order, such as "wallet_id". Or set'
+    ' it to None for one order of all commands, or to "command_id" for no order.'
 )
 
 
@@ -240,6 +241,10 @@ class Service(Entry):
     @property
     def events(self) -> list[type[Event]]:
         return self._events
+
+    @property
+    def has_order(self) -> bool:
+        return self.keys != ("command_id",)
 
     def key(self, command: Command) -> AggregateId:
         return super().key(command) if self.keys else ONLY_KEY

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from domain.follow_ups import FollowUp
-from domain.ids import AggregateId, is_possible_id
+from domain.ids import AggregateId, derive_command_id, is_derived_command_id, is_possible_id
 from domain.messages import Command, RunSchedule, Task
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.shard_keys import remember_shard_keys
@@ -16,6 +16,8 @@ from worker.amqp.shards import ROUTING_KEYS, format_keys, routing_key
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId, Entry
 from worker.runtime.logs.logger import log
+
+_KEY_OF_DERIVED_IDS = routing_key(derive_command_id())  # They all end in the same digits.
 
 
 class WrongShard(Exception):
@@ -52,6 +54,8 @@ def describe_foreign_reference(component: Component, command: Command) -> str | 
     aggregate = component.aggregate_for(command)
     if aggregate is None:
         return None
+    if not aggregate.has_order and is_derived_command_id(command.command_id):
+        return None  # It stays on the shard that has made it.
     foreign = _describe_foreign(component, aggregate.referenced_aggregates(command))
     if foreign and _is_routed_here(component, command):  # No routing key would have helped.
         return "aggregates of two shards: only the first id in `keys` belongs to this one"
@@ -118,7 +122,7 @@ def keep_scheduled(
     return [
         each
         for each in returned
-        if isinstance(each.command, Task) or _is_routed_here(component, each.command)
+        if isinstance(each.command, Task) or _keeps_shared_result(component, each.command)
     ]
 
 
@@ -128,7 +132,7 @@ def keeps_translated(component: Component, command: Command) -> bool:
         return True
     if isinstance(command, Task):
         return routing_key(command.command_id) in _own_keys(component)
-    return _is_routed_here(component, command)
+    return _keeps_shared_result(component, command)
 
 
 def require_same_aggregates(
@@ -141,12 +145,27 @@ def require_same_aggregates(
     """
     if not component.settings.shard_keys:
         return
-    ids = [set(map(component.aggregate_id, commands)) for commands in (first, call_again())]
+    ids = [
+        {component.aggregate_id(each) for each in commands if _has_order(component, each)}
+        for commands in (first, call_again())
+    ]
     if ids[0] != ids[1]:
         raise WrongShard(
             "The function names another aggregate each time that it is called, so the shards"
             " cannot agree on the owner. Compute the id from its argument, as with `uuid5`."
         )
+
+
+def _keeps_shared_result(component: Component, command: Command) -> bool:
+    """Tell whether this shard is the one that keeps a command which every shard has made."""
+    if _has_order(component, command):
+        return _is_routed_here(component, command)
+    return _KEY_OF_DERIVED_IDS in _own_keys(component)
+
+
+def _has_order(component: Component, command: Command | None) -> bool:
+    entry = component.aggregate_for(command)
+    return entry is None or entry.has_order
 
 
 def _is_routed_here(component: Component, command: Command) -> bool:

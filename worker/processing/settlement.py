@@ -288,7 +288,7 @@ class Settlement:
         assert isinstance(segment, ServiceSegment)
         assert self._service_locks is not None
         with (
-            self._service_locks.running(item) as deadlock_guard,
+            self._service_locks.running(item, segment.effects) as deadlock_guard,
             segment.service_command(partial(self._context_of, item), deadlock_guard),
             self._guard,
         ):

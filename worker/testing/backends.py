@@ -29,8 +29,10 @@ from persistence.schema.without_migrations import (
 )
 from persistence.unit_of_work import UnitOfWork
 from worker.composition import import_definition
+from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate
 from worker.settings import Settings, read_settings
+from worker.testing.summary import show_warnings
 
 log = logging.getLogger(__name__)
 
@@ -77,8 +79,13 @@ def skip_unless_sqlite_fits(
     mappings: Sequence[Mapping], service_metadata: Sequence[MetaData] = ()
 ) -> None:
     """Skip the running test if the component has foreign tables that need PostgreSQL."""
-    if reason := why_sqlite_is_unfit(mappings, service_metadata):
-        pytest.skip(reason)
+    reason = why_sqlite_is_unfit(mappings, service_metadata)
+    if reason is None:
+        return
+    if service_metadata and read_settings().database_url.startswith("sqlite"):
+        problem = f"All runs of this test are skipped. {reason}"
+        show_warnings([Advice("tests-skipped", problem, "Let DATABASE_URL name PostgreSQL.")])
+    pytest.skip(reason)
 
 
 def log_omissions(omissions: list[str]) -> None:

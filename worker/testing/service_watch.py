@@ -6,7 +6,7 @@ from functools import partial
 
 from persistence.application import noticing_other_commits
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import CommandRefused, PersistenceError
 from worker.definition.advice import Advice
 from worker.testing.summary import show_warnings
 
@@ -14,6 +14,10 @@ _MISSING_OBJECT_ADVICE = (
     "If the test's database lacks a table, pass `metadata` to the `Service`. If it lacks a stored"
     " function, or the SQL needs PostgreSQL, define the fixture `world_database_url`. See"
     " docs/how-to/application-service.md."
+)
+_REFUSAL_ADVICE = (
+    "In production, this command is tried again, and holds back its key meanwhile. To reject it,"
+    " catch SQLAlchemy's error, and raise a `DomainError`."
 )
 
 
@@ -24,10 +28,11 @@ def watching_service(database: Database, command_type: str | None) -> Iterator[N
     try:
         with noticing_other_commits(database, warn):
             yield
-    except PersistenceError as error:
-        # The error itself quotes nothing, since it is made for the log.
-        error.add_note(f"The database has said: {error.server_message or 'nothing more'}")
-        error.add_note(_MISSING_OBJECT_ADVICE)
+    except (PersistenceError, CommandRefused) as error:
+        if error.server_message:  # The error itself quotes nothing, since it is made for the log.
+            is_refusal = isinstance(error, CommandRefused)
+            error.add_note(f"The database has said: {error.server_message}")
+            error.add_note(_REFUSAL_ADVICE if is_refusal else _MISSING_OBJECT_ADVICE)
         raise
 
 

@@ -51,6 +51,8 @@ EXAMPLES_WITH_OWN_TESTS = (
     # tests/extended/services runs these.
     "joined session",
     "raise again",
+    "stored function",
+    "conftest",
     # test_web_api_page.py runs these, as a second program.
     "finished club/app.py",
     "waiting route",

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from sqlalchemy import text
 
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, outbox
@@ -82,9 +83,9 @@ def test_the_history_of_a_key_has_the_order_of_its_batch(url, name):
 def test_a_person_reads_events_without_a_version(url, monkeypatch):
     monkeypatch.setattr("worker.cli.printing.is_human_output", lambda: True)
     for words in (("history", "purse", "7"), ("command", "7")):
-        text = succeeding(*words)
-        assert "purse.Booked" in text
-        assert "None" not in text
+        output = succeeding(*words)
+        assert "purse.Booked" in output
+        assert "None" not in output
 
 
 def test_there_is_no_list_and_nothing_to_verify(url):
@@ -109,6 +110,14 @@ def test_forget_searches_the_tables_of_the_application(url, database):
     assert "Forgotten." in result.stdout
     assert "The tables of purse were not searched" in result.stderr
     assert json.loads(succeeding("history", "purse", "7", "--json"))["entries"] == []
+
+
+def test_forget_goes_on_past_a_table_that_it_cannot_read(url, database):
+    database.write(outbox.delete())
+    database.write(text("ALTER TABLE purse_lines DROP COLUMN note"))
+    output = succeeding("forget", "mustermann", "--yes")
+    assert "These tables could not be read: purse_lines." in output
+    assert "Forgotten." in output
 
 
 def test_a_dead_letter_belongs_to_its_key(url):

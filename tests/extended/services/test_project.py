@@ -3,9 +3,11 @@
 from textwrap import indent
 
 import pytest
+from sqlalchemy import text
 
 from tests.support import pages
 from tests.support.new_project import NewProject
+from tests.support.postgresql import connect
 
 PAGE = "how-to/application-service.md"
 MORE_COMMANDS = """
@@ -59,6 +61,8 @@ class MoreWallets(Wallets):
 
     @handles(Ask)
     def ask(self, command):
+        if command.how == "null":
+            self.session.add(Wallet(id=1))
         if command.how == "function":
             self.session.execute(select(func.withdraw(1)))
         engine = create_engine("sqlite://")
@@ -114,6 +118,11 @@ def test_a_missing_function(world):
     assert "withdraw" in raised.value.__notes__[0]
 
 
+def test_a_refused_statement(world):
+    with pytest.raises(Exception, match="To reject it"):
+        world.handle(Ask(wallet_id=1, how="null"))
+
+
 def test_no_view(world):
     for of in (None, "wallet"):
         with pytest.raises(LookupError, match="Query its tables"):
@@ -132,8 +141,8 @@ def test_another_engine(world):
 @pytest.fixture
 def project(tmp_path, postgresql_database):
     project = NewProject(tmp_path, DATABASE_URL=postgresql_database, DATABASE_SCHEMA="shop")
-    for path, text in pages.files(PAGE).items():
-        project.write(path, text)
+    for path, listing in pages.files(PAGE).items():
+        project.write(path, listing)
     return project
 
 
@@ -143,7 +152,7 @@ def test_the_testing_kit_knows_application_services(project):
     project.write("shop/component.py", component)
     project.write("tests/test_more.py", TESTS)
     output = project.call("pytest tests/test_more.py")
-    assert "20 passed" in output
+    assert "23 passed" in output
     assert "The handler of wallet.Ask commits by another engine" in output
     assert "wallet.BookByOldCode" not in output
 
@@ -156,3 +165,64 @@ def test_migrations_leave_its_tables_alone_and_an_aggregate_can_be_added(project
     migrations = (project.folder / "shop/persistence/migrations").glob("0*.py")
     assert not [path for path in migrations if "wallets" in path.read_text()]
     project.call("pytest -k 'not first_business_rule'", "mypy")
+
+
+WITHDRAW = """
+    CREATE FUNCTION withdraw(id integer, cents integer) RETURNS void LANGUAGE plpgsql
+    AS $$ BEGIN RAISE EXCEPTION 'Too much.'; END $$
+"""
+WITH_FUNCTION = """
+from sqlalchemy import func, select
+from sqlalchemy.exc import DBAPIError
+
+
+class Withdrawals(Wallets):
+    @handles(Book)
+    def book(self, command):
+{call}
+
+
+SERVICES = (Service("wallet", Withdrawals, "wallet_id", Base.metadata),)
+"""
+CONFTEST_IMPORTS = "import os, pytest\nfrom sqlalchemy import NullPool, create_engine, text\n"
+TEST_OF_FUNCTION = """
+import pytest
+from sqlalchemy import insert
+
+from shop.component import Book
+from shop.models import Wallet
+
+
+@pytest.mark.parametrize("cents", [1, 2])
+def test_rejection(world, cents):
+    world.execute(insert(Wallet).values(id=7, cents=0))
+    world.handle(Book(wallet_id=7, cents=cents))
+    assert str(world.error) == "Too much."
+"""
+
+
+def test_a_stored_function_is_tested_as_the_page_shows(project, postgresql_database):
+    models = {}
+    exec(pages.files(PAGE)["shop/models.py"], models)
+    with connect(postgresql_database) as connection:
+        models["Base"].metadata.create_all(connection)
+        connection.execute(text(WITHDRAW))
+    call = indent(pages.example(PAGE, "stored function"), " " * 8)
+    component = pages.files(PAGE)["shop/component.py"] + WITH_FUNCTION.format(call=call)
+    project.write("shop/component.py", component)
+    project.write("tests/conftest.py", CONFTEST_IMPORTS + pages.example(PAGE, "conftest"))
+    project.write("tests/test_function.py", TEST_OF_FUNCTION)
+    project.variables["TEST_DATABASE_URL"] = postgresql_database
+    assert "2 passed" in project.call("pytest tests/test_function.py")
+
+
+@pytest.mark.slow
+def test_a_test_whose_runs_are_all_skipped_gets_a_warning(tmp_path):
+    project = NewProject(tmp_path)
+    for path, listing in pages.files(PAGE).items():
+        project.write(path, listing)
+    models = pages.files(PAGE)["shop/models.py"] + "    price: Mapped[Decimal]\n"
+    project.write("shop/models.py", "from decimal import Decimal\n" + models)
+    output = project.call("pytest tests/test_wallet.py")
+    assert "3 skipped" in output
+    assert "Let DATABASE_URL name PostgreSQL" in output

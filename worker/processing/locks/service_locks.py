@@ -10,6 +10,7 @@ from math import inf
 from time import monotonic
 from uuid import UUID
 
+from persistence.batches.service_segment import Effects
 from persistence.engine.deadlock_guard import DeadlockGuard
 from persistence.engine.errors import CommandLocked
 from persistence.unit_of_work import UnitOfWork, batch_of
@@ -20,7 +21,7 @@ from worker.processing.locks.lock_policy import FURTHER_LOCK_WAIT_SECONDS, LockP
 from worker.processing.locks.locked_commands import BusyRow, LockedCommands
 
 # PostgreSQL keeps 64 subtransactions of a session in memory. More would slow down all sessions.
-MAX_SERVICE_COMMANDS = 50
+MAX_SAVEPOINTS = 50  # Each command has at least one.
 MAX_HOLDING_SECONDS = 0.2  # after the first such command of a batch
 BRIEF_LOCK_WAIT_SECONDS = 0.01  # after one of them has met a lock
 
@@ -35,7 +36,7 @@ def split_at_limit(component: Component, batch: MessageBatch) -> tuple[MessageBa
         entry = component.aggregate_for(item.command)
         entry = entry or aggregate_of_message_type(component, item.message)
         count += entry in component.definition.services
-        if count > MAX_SERVICE_COMMANDS:
+        if count > MAX_SAVEPOINTS:
             return batch[:position], batch[position:]
     return batch, ()
 
@@ -69,11 +70,12 @@ class ServiceLocks:
         self._timeout = policy.timeout
         self._busy_row = policy.busy_row
         self._timeout_of_commands = self._usual_timeout
+        self._savepoint_count = 0
         self.ends_at = inf
         self.waited_seconds = 0.0
 
     @contextmanager
-    def running(self, item: DecodedMessage) -> Iterator[DeadlockGuard | None]:
+    def running(self, item: DecodedMessage, effects: Effects) -> Iterator[DeadlockGuard | None]:
         """Enclose a command. If it waits long for its busy row, yield the guard of that wait."""
         row = self._take_busy_row(item)
         self._set_timeout(row.wait_seconds if row else self._timeout_of_commands)
@@ -87,7 +89,7 @@ class ServiceLocks:
             raise
         if row:
             self.waited_seconds += monotonic() - started_at
-        self.ends_at = min(self.ends_at, monotonic() + MAX_HOLDING_SECONDS)
+        self._note_kept_command(effects)
 
     def note_wait(self, item: DecodedMessage, list_key: UUID, lock: CommandLocked) -> timedelta:
         """Record that a command has to wait. Return the time until its next try."""
@@ -107,6 +109,15 @@ class ServiceLocks:
         row = self._busy_row
         self._busy_row = None
         return row if row and row.aggregate == self._key_of(item) else None
+
+    def _note_kept_command(self, effects: Effects) -> None:
+        self.ends_at = min(self.ends_at, monotonic() + MAX_HOLDING_SECONDS)
+        self._savepoint_count += effects.savepoint_count
+        if self._savepoint_count >= MAX_SAVEPOINTS:
+            self.ends_at = -inf
+        if effects.may_have_set_timeout:
+            self._unit.set_lock_timeout(self._timeout_of_commands)
+            self._timeout = self._timeout_of_commands
 
     def _note_lock(self, row: BusyRow | None, seconds: float) -> None:
         self._timeout_of_commands = BRIEF_LOCK_WAIT_SECONDS

@@ -11,6 +11,7 @@ import pytest
 import persistence
 from domain import Command, handles, message
 from domain.introspection import DefinitionError
+from persistence.config.masking import mask_secrets
 from schemas.errors import CatalogueError
 from tests.sample import with_services
 from tests.sample.purses import Base, Book
@@ -87,7 +88,7 @@ def test_a_key_may_have_a_new_type():
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        ({}, "has no `key`. Name the field"),
+        ({}, "has no `key`. Set `key` to the field"),
         ({"key": ("tenant", "number")}, "fill it in `__post_init__`"),
         ({"key": "label_id"}, "Label has no field 'label_id'"),
         ({"key": "timestamp"}, "must be a UUID, an int or a str"),
@@ -106,7 +107,8 @@ def test_a_key_may_have_a_new_type():
 def test_a_wrong_entry_says_what_to_do(arguments, words):
     with pytest.raises((SettingsError, DefinitionError)) as raised:
         Service(**{"name": "label", "handler": Labels, **arguments})
-    assert words in str(raised.value)
+    assert words in mask_secrets(str(raised.value))
+    assert "***" not in mask_secrets(str(raised.value))
 
 
 @pytest.mark.parametrize(

@@ -19,6 +19,7 @@ from persistence.tables import inbox
 from tests.sample.thing_table import things
 from tests.sample.things import THING
 from tests.support.callbacks import (
+    CALLBACKS,
     Account,
     Base,
     Consumer,
@@ -476,6 +477,52 @@ def test_an_outage_is_no_result_even_if_the_handler_catches_it(postgresql, endin
     assert consumer.balances() == [11, 10]
 
 
+def flush_by_lazy_load(session):
+    account = session.get(Account, 1)
+    account.balance += 1
+    with joined(session) as old:
+        old.get(Account, 2)
+        assert account.postings == []
+
+
+def write_in_block(session):
+    with joined(session) as old:
+        old.get(Account, 2)
+        session.execute(text(RAISE_BALANCE_SQL))
+
+
+@pytest.mark.parametrize("write", [flush_by_lazy_load, write_in_block])
+def test_a_write_that_a_joined_session_undoes_fails_the_command(consumer, write):
+    assert consumer.run(lambda handler: write(handler.session)) == ["failed"]
+    assert "Call `self.session.flush()` before" in consumer.reasons()[0]
+
+
+def test_reads_and_writes_that_a_joined_session_keeps_are_no_mistake(consumer):
+    def body(handler):
+        with joined(handler.session) as old:
+            old.get(Account, 2)
+            handler.session.execute(RAISE_BALANCE)
+            old.commit()
+            old.get(Account, 2)
+            assert handler.session.get(Account, 1).postings == []
+        old = joined(handler.session)
+        old.get(Account, 2)
+        handler.session.execute(RAISE_BALANCE)
+
+    assert consumer.run(body) == ["applied"]
+    assert consumer.balances() == [12, 10]
+
+
+def test_a_savepoint_that_a_factory_leaves_open_is_refused(consumer, monkeypatch):
+    def dependencies(unit, _):
+        joined(unit.session).get(Account, 1)
+        return {"unit": unit}
+
+    monkeypatch.setattr(CALLBACKS, "dependencies", dependencies)
+    assert consumer.run(credit()) == ["failed"]
+    assert "has left a savepoint open" in consumer.reasons()[0]
+
+
 def test_a_session_that_is_kept_is_refused(consumer):
     kept = []
     statuses = consumer.run(
@@ -555,6 +602,13 @@ def test_a_batch_ends_after_fifty_commands(consumer, monkeypatch):
         consumer.send(credit())
     assert consumer.settle() == [50, 10]
     assert consumer.balances() == [70, 10]
+
+
+def test_the_savepoints_of_handlers_count_too(consumer, monkeypatch):
+    monkeypatch.setattr("worker.processing.locks.service_locks.MAX_HOLDING_SECONDS", 60)
+    for number in range(30):
+        consumer.send(lambda it, number=number: kept_savepoint(it.session, str(number)) or None)
+    assert consumer.settle() == [25, 5]
 
 
 def test_a_batch_ends_soon_after_its_first_command_of_an_application_service(consumer, monkeypatch):

@@ -9,6 +9,10 @@ NAME = "shop"  # the prefix of the queue and exchange names
 
 AGGREGATES: tuple[Aggregate, ...] = ()
 
+# Application services, which run SQL on an application's tables, and need no aggregate.
+# For example: (worker.Service(name="wallet", handler=Wallets, key="wallet_id"),)
+SERVICES = ()
+
 # Functions that answer an event of one aggregate by a command for another. For example: (reserve,)
 REACTIONS = ()
 
