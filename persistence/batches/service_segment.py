@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from domain.context import CommandContext
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Segment, refusal_or_raise
-from persistence.batches.service_session import ServiceSession, refuse_commit
+from persistence.batches.service_session import ServiceSession
 from persistence.engine import control_statements, errors
 from persistence.engine.database import Transaction
 from persistence.engine.deadlock_guard import DeadlockGuard
@@ -130,7 +130,7 @@ class _Watcher:
     def before_statement(self, sql: str) -> None:
         for statement in control_statements.split_statements(sql):
             if control_statements.begins_or_ends_transaction(statement):
-                refuse_commit()
+                self._session.commit()  # raises
             control_statements.refuse_session_wide_setting(statement)
         self._session.note_statement(sql)
         self._effects.savepoint_count += sql.startswith("SAVEPOINT")
@@ -154,6 +154,5 @@ class _Watcher:
 
 def _is_conflict(error: Exception) -> bool:
     """Tell whether a handler has let the error of a NOWAIT or of a serialization failure pass."""
-    return isinstance(
-        errors.translate_error_if_from_our_database(error), errors.TransactionConflict
-    )
+    translated = errors.translate_error_if_from_our_database(error)
+    return isinstance(translated, errors.TransactionConflict)

@@ -11,14 +11,12 @@ from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
 from persistence.engine.row_buffer import RowBuffer
 
-
-def refuse_commit() -> NoReturn:
-    raise RuntimeError(
-        "An application service neither begins nor commits. Return `self.done()`: its SQL is then"
-        " committed together with the inbox. For generated values, call `self.session.flush()`."
-        " Give code that commits a session of its own: `Session(bind=self.session.connection(),"
-        ' join_transaction_mode="create_savepoint")`.'
-    )
+_COMMIT_MESSAGE = (
+    "An application service neither begins nor commits. Return `self.done()`: its SQL is then"
+    " committed together with the inbox. For generated values, call `self.session.flush()`. Give"
+    " code that commits a session of its own: `Session(bind=self.session.connection(),"
+    ' join_transaction_mode="create_savepoint")`.'
+)
 
 
 class ServiceSession(Session):
@@ -29,6 +27,7 @@ class ServiceSession(Session):
         self._connection = transaction.connection
         self._savepoint: NestedTransaction | None = None
         self._has_ended = False
+        self._has_refused_commit = False
         # The statement that would undo its writes, for each savepoint of another session with some.
         self._harmful_rollbacks: set[str] = set()
         self._has_lost_write = False
@@ -45,27 +44,24 @@ class ServiceSession(Session):
                 "The session of an application service was kept beyond its command. Each command"
                 " has its own: take `self.session` again."
             )
-        is_write = mapper is not None if clause is None else not clause.is_select
-        newest = self._connection.get_nested_transaction()
-        if (
-            is_write
-            and newest
-            and newest is not self._savepoint
-            and not self.in_nested_transaction()
-        ):
-            self._harmful_rollbacks.add(_rollback_to(newest))
+        is_flush = mapper is not None and clause is None
+        if is_flush or (clause is not None and not clause.is_select):
+            self._note_write()
         return self._connection
 
     def begin(self, nested: bool = False) -> SessionTransaction:
         if not nested:
-            refuse_commit()
+            self.commit()
         return super().begin(nested=True)
 
-    def commit(self) -> None:
-        refuse_commit()
+    def commit(self) -> NoReturn:
+        self._has_refused_commit = True
+        raise RuntimeError(_COMMIT_MESSAGE)
 
     def rollback(self) -> None:
-        """Undo what the command has done so far, and let it go on."""
+        """Undo the command's work so far. The command goes on."""
+        if self._has_refused_commit:  # Code that catches every error would lose its writes unseen.
+            raise RuntimeError(_COMMIT_MESSAGE)
         self.undo_command()
         self._savepoint = self._connection.begin_nested()
 
@@ -97,7 +93,7 @@ class ServiceSession(Session):
     @contextmanager
     def guarding_connection(self) -> Iterator[None]:
         """Have the connection, and that of the driver, commit and roll back as the session does."""
-        guards = {"commit": refuse_commit, "rollback": self.rollback}
+        guards = {"commit": self.commit, "rollback": self.rollback}
         with (
             _replacing_methods(self._connection, {**guards, "close": self.close}),
             _replacing_methods(self._shared.driver, guards),
@@ -139,6 +135,13 @@ class ServiceSession(Session):
         self._has_ended = True
         self._savepoint = None
         super().close()
+
+    def _note_write(self) -> None:
+        """Remember if another session on the connection could roll the next statement back."""
+        newest = self._connection.get_nested_transaction()
+        is_own = newest is self._savepoint or self.in_nested_transaction()
+        if newest and not is_own:
+            self._harmful_rollbacks.add(_rollback_to(newest))
 
     def _forget_savepoints(self, after: NestedTransaction | None = None) -> None:
         """Have SQLAlchemy drop savepoints from its stack, without a statement."""

@@ -374,7 +374,15 @@ def begin(session):
         pass
 
 
+def commit_or_roll_back(session):
+    try:
+        session.commit()
+    except Exception:
+        session.rollback()
+
+
 COMMITS = {
+    "caught": commit_or_roll_back,
     "commit": lambda session: session.commit(),
     "begin": begin,
     "connection": lambda session: session.connection().commit(),
