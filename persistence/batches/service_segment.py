@@ -3,6 +3,7 @@
 The command runs in a savepoint, and is written whole before the next begins. So it needs no proof.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -14,6 +15,8 @@ from persistence.batches.service_session import ServiceSession
 from persistence.engine import control_statements, errors
 from persistence.engine.database import Transaction
 from persistence.engine.deadlock_guard import DeadlockGuard
+
+_TIMEOUT_PATTERN = re.compile("lock_timeout|set_config", re.IGNORECASE)
 
 
 @dataclass
@@ -134,7 +137,7 @@ class _Watcher:
             control_statements.refuse_session_wide_setting(statement)
         self._session.note_statement(sql)
         self._effects.savepoint_count += sql.startswith("SAVEPOINT")
-        self._effects.may_have_set_timeout |= "lock_timeout" in sql.lower()
+        self._effects.may_have_set_timeout |= _TIMEOUT_PATTERN.search(sql) is not None
 
     def note_error(self, error: Exception) -> None:
         self._last_error = error

@@ -28,9 +28,10 @@ class ServiceSession(Session):
         self._savepoint: NestedTransaction | None = None
         self._has_ended = False
         self._has_refused_commit = False
-        # The statement that would undo its writes, for each savepoint of another session with some.
+        self._own_savepoints: set[NestedTransaction | None] = set()
+        # The statements by which other sessions on the connection would undo this one's.
         self._harmful_rollbacks: set[str] = set()
-        self._has_lost_write = False
+        self._may_have_lost_write = False
         # It joins the newest savepoint, and its commit leaves that open.
         super().__init__(
             self._connection, expire_on_commit=False, join_transaction_mode="rollback_only"
@@ -38,21 +39,22 @@ class ServiceSession(Session):
 
     # For the project
 
-    def get_bind(self, mapper: Any = None, *, clause: Any = None, **_: Any) -> Connection:
+    def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._has_ended:
             raise RuntimeError(
                 "The session of an application service was kept beyond its command. Each command"
                 " has its own: take `self.session` again."
             )
-        is_flush = mapper is not None and clause is None
-        if is_flush or (clause is not None and not clause.is_select):
-            self._note_write()
+        self._note_use()
         return self._connection
 
     def begin(self, nested: bool = False) -> SessionTransaction:
         if not nested:
             self.commit()
-        return super().begin(nested=True)
+        transaction = super().begin(nested=True)
+        self.connection()  # SQLAlchemy sends the SAVEPOINT only now.
+        self._own_savepoints.add(self._connection.get_nested_transaction())
+        return transaction
 
     def commit(self) -> NoReturn:
         self._has_refused_commit = True
@@ -88,7 +90,7 @@ class ServiceSession(Session):
         self._savepoint = self._connection.begin_nested()
 
     def note_statement(self, sql: str) -> None:
-        self._has_lost_write |= sql in self._harmful_rollbacks
+        self._may_have_lost_write |= sql in self._harmful_rollbacks
 
     @contextmanager
     def guarding_connection(self) -> Iterator[None]:
@@ -103,11 +105,11 @@ class ServiceSession(Session):
     def write_command(self) -> None:
         """Flush, and call the hooks that a commit calls."""
         super().commit()
-        if self._has_lost_write:
+        if self._may_have_lost_write:
             raise RuntimeError(
-                "`self.session` has written inside the savepoint of another session, which has then"
-                " rolled back. Call `self.session.flush()` before you use that session, and change"
-                " nothing by `self.session` until it is closed."
+                "`self.session` was used inside the savepoint of another session, whose rollback"
+                " may have undone a write. Until that session is closed, use neither"
+                " `self.session` nor the lazy attributes of its objects."
             )
 
     def keep_command(self) -> None:
@@ -128,7 +130,7 @@ class ServiceSession(Session):
         elif has_failed_flush:  # That has rolled back, but the connection may have been used since.
             self._forget_savepoints()
             self._connection.exec_driver_sql(_rollback_to(savepoint))
-        self._has_lost_write = False
+        self._may_have_lost_write = False
 
     def end(self) -> None:
         """Close the session at the end of its segment."""
@@ -136,12 +138,17 @@ class ServiceSession(Session):
         self._savepoint = None
         super().close()
 
-    def _note_write(self) -> None:
-        """Remember if another session on the connection could roll the next statement back."""
-        newest = self._connection.get_nested_transaction()
-        is_own = newest is self._savepoint or self.in_nested_transaction()
-        if newest and not is_own:
-            self._harmful_rollbacks.add(_rollback_to(newest))
+    def _note_use(self) -> None:
+        """Remember the savepoints by which other sessions could undo its next statement.
+
+        Even a query may write, as by a stored function.
+        """
+        savepoint = self._connection.get_nested_transaction()
+        while savepoint and savepoint is not self._savepoint:
+            is_with_block = getattr(savepoint, "_trans_subject", None)  # of the connection itself
+            if not (is_with_block or savepoint in self._own_savepoints):
+                self._harmful_rollbacks.add(_rollback_to(savepoint))
+            savepoint = savepoint._previous_nested
 
     def _forget_savepoints(self, after: NestedTransaction | None = None) -> None:
         """Have SQLAlchemy drop savepoints from its stack, without a statement."""

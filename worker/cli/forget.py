@@ -41,8 +41,8 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "operations": "the text is erased",
     "audit": "the text is erased",
     "processes": "the text is erased",
-    "removed": "contains only the id: not changed",
 }
+_REMOVED_TEXT = "contains only the id: not changed"
 _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 
 
@@ -213,8 +213,10 @@ def _print_follow_up_counts(counts: Counter[str]) -> None:
 
 def _print_matching_row_counts(findings: Findings, aggregate_counts: Counter[str]) -> None:
     """Print how many rows of each table hold a person's data, and what erasing does to them."""
-    for table, count in (findings.rows | aggregate_counts).items():
-        effect = _ERASURE_EFFECT_TEXT_BY_TABLE.get(table, _AGGREGATE_TABLE_NOT_ERASED_TEXT)
+    for table, count in findings.rows.items():
+        click.echo(f"{table}: {count} ({_ERASURE_EFFECT_TEXT_BY_TABLE[table]})")
+    for table, count in aggregate_counts.items():  # An application may have an `inbox`, too.
+        effect = _REMOVED_TEXT if table == "removed" else _AGGREGATE_TABLE_NOT_ERASED_TEXT
         click.echo(f"{table}: {count} ({effect})")
     for table, count in findings.errors.items():
         click.echo(f"errors in {table}: {count} (only the matching lines are erased)")

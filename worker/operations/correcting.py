@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from typing import Any
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 from domain.ids import derive_command_id
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY, SERVICE_KEY_PROPERTY
@@ -60,7 +60,7 @@ def with_corrected_body(
         raise NotReplayable(str(error)) from error
     # A corrected follow-up or run gets a reserved id again, under which no sender can ask about it.
     is_own_command = decode_origin(letter.properties.get("headers", {})) is not FROM_SENDER
-    command_id = str(derive_command_id(uuid4()) if is_own_command else uuid4())
+    command_id = str(derive_command_id(uuid4()) if is_own_command else _new_id_for(letter))
     version = read_schema_version(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)
     new_body = rewrite_json(body, {command_id_field: command_id}).encode()
@@ -76,6 +76,12 @@ def with_corrected_body(
         raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
     future_date(component, new_letter, decoded)  # Raises for a date that the replay refuses.
     return new_letter, decoded
+
+
+def _new_id_for(letter: DeadLetterView) -> UUID:
+    """Return a random id that ends as the old one, since it may choose the command's shard."""
+    new = uuid4()
+    return UUID(new.hex[:-1] + (letter.command_id or new).hex[-1])
 
 
 def _with_corrected_event(

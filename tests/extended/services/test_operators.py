@@ -1,11 +1,13 @@
 """The client and the tools of operators do right by application services."""
 
 import json
+from collections import Counter
 
 import pytest
 from sqlalchemy import text
 
 from persistence.engine.database import Database
+from persistence.operations.erasure import Findings
 from persistence.tables import dead_letters, outbox
 from tests.sample import purses, with_purse_aggregate, with_services
 from tests.sample.purses import Book
@@ -19,6 +21,7 @@ from tests.support.messages import message
 from tests.support.samples import command
 from worker import Client, compose
 from worker.amqp.shards import routing_key
+from worker.cli.forget import _print_matching_row_counts
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 from worker.tooling.contract.comparison import compare_asyncapi_documents
@@ -118,6 +121,14 @@ def test_forget_goes_on_past_a_table_that_it_cannot_read(url, database):
     output = succeeding("forget", "mustermann", "--yes")
     assert "These tables could not be read: purse_lines." in output
     assert "Forgotten." in output
+
+
+def test_forget_tells_the_inbox_of_an_application_from_ours(capsys):
+    _print_matching_row_counts(Findings(rows=Counter(inbox=2)), Counter(inbox=1))
+    ours, theirs = capsys.readouterr().out.splitlines()
+    assert ours.startswith("inbox: 2 (the outcomes are erased")
+    assert theirs.startswith("inbox: 1")
+    assert theirs.endswith("not changed)")
 
 
 def test_a_dead_letter_belongs_to_its_key(url):

@@ -8,6 +8,8 @@ import pytest
 
 from domain import Command, InternalCommand, handles, message
 from domain.messages import RunSchedule
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.tables import dead_letters, inbox
 from tests.support import messages
 from tests.support.batch_loops import LoopParts
@@ -15,6 +17,9 @@ from tests.support.component import rows, settings
 from worker import Schedule, Service, ServiceHandler, Subscription, compose
 from worker.amqp.foreign_events import as_foreign_event
 from worker.amqp.intake import Delivery
+from worker.api import with_corrected_body
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 from worker.processing.scheduler import encode_run, store_follow_up
 from worker.processing.translation import EventTranslator
 
@@ -50,6 +55,17 @@ def on_ring(event: Rang) -> Finish:
 
 def nightly(planned_at: datetime) -> Finish:
     return Finish()
+
+
+def test_a_corrected_dead_letter_stays_on_its_shard(sqlite):
+    jobs = Service("job", Jobs, "command_id")
+    component = compose(settings(shard_keys=frozenset("7")), (), services=[jobs])
+    component.database = sqlite
+    invalid = messages.message("job.Begin", {"command_id": str(UUID(int=7)), "odd": 1})
+    Processor(component).apply([CommandDecoder(component.codec, 1000).decode(invalid)])
+    (letter,) = DeadLetterReader(sqlite, "tests").newest(ALL_DEAD_LETTERS, 1)
+    corrected = [with_corrected_body(component, letter, b"{}")[1] for _ in range(5)]
+    assert Processor(component).apply(corrected).counts == {"applied": 5}
 
 
 @pytest.mark.parametrize(("keys", "finished_count"), [("01234567", 3), ("89abcdef", 1)])

@@ -87,6 +87,8 @@ class ServiceLocks:
         except CommandLocked:
             self._note_lock(row, monotonic() - started_at)
             raise
+        finally:  # After a rollback, the savepoint stays, and encloses those of later commands.
+            self._count_savepoints(effects.savepoint_count)
         if row:
             self.waited_seconds += monotonic() - started_at
         self._note_kept_command(effects)
@@ -110,11 +112,13 @@ class ServiceLocks:
         self._busy_row = None
         return row if row and row.aggregate == self._key_of(item) else None
 
-    def _note_kept_command(self, effects: Effects) -> None:
-        self.ends_at = min(self.ends_at, monotonic() + MAX_HOLDING_SECONDS)
-        self._savepoint_count += effects.savepoint_count
+    def _count_savepoints(self, count: int) -> None:
+        self._savepoint_count += count
         if self._savepoint_count >= MAX_SAVEPOINTS:
             self.ends_at = -inf
+
+    def _note_kept_command(self, effects: Effects) -> None:
+        self.ends_at = min(self.ends_at, monotonic() + MAX_HOLDING_SECONDS)
         if effects.may_have_set_timeout:
             self._unit.set_lock_timeout(self._timeout_of_commands)
             self._timeout = self._timeout_of_commands

@@ -141,6 +141,12 @@ def duplicate_caught_in_savepoint(session, name):
     return "new"
 
 
+def savepoint_of_connection(session, name):
+    with suppress(IntegrityError), session.connection().begin_nested():
+        session.execute(RAISE_BALANCE)
+        session.execute(insert(Remark).values(text="once"))
+
+
 def duplicate_caught_with_rollback(session, name):
     session.execute(RAISE_BALANCE)
     try:
@@ -256,7 +262,7 @@ def cursor_of_driver(session, name):
 
 
 def engine_facts(session, name):
-    return session.bind.dialect.name, session.get_bind().dialect.name
+    return session.bind.dialect.name, session.get_bind(clause=Account.__table__).dialect.name
 
 
 def stored_function(session, name):
@@ -284,6 +290,7 @@ PORTABLE = [
     undone_savepoint,
     open_savepoint,
     duplicate_caught_in_savepoint,
+    savepoint_of_connection,
     duplicate_caught_with_rollback,
     duplicate_as_rejection,
     duplicate_not_caught,
@@ -499,20 +506,34 @@ def write_in_block(session):
         session.execute(text(RAISE_BALANCE_SQL))
 
 
-@pytest.mark.parametrize("write", [flush_by_lazy_load, write_in_block])
+def write_by_connection(session):
+    with joined(session) as old:
+        old.get(Account, 2)
+        session.connection().execute(RAISE_BALANCE)
+
+
+def write_in_savepoints(session):
+    with session.begin_nested(), joined(session) as old, old.begin_nested():
+        old.get(Account, 2)
+        with session.begin_nested():
+            session.execute(RAISE_BALANCE)
+
+
+@pytest.mark.parametrize(
+    "write", [flush_by_lazy_load, write_in_block, write_by_connection, write_in_savepoints]
+)
 def test_a_write_that_a_joined_session_undoes_fails_the_command(consumer, write):
     assert consumer.run(lambda handler: write(handler.session)) == ["failed"]
-    assert "Call `self.session.flush()` before" in consumer.reasons()[0]
+    assert "inside the savepoint of another session" in consumer.reasons()[0]
 
 
-def test_reads_and_writes_that_a_joined_session_keeps_are_no_mistake(consumer):
+def test_writes_that_a_joined_session_keeps_are_no_mistake(consumer):
     def body(handler):
         with joined(handler.session) as old:
             old.get(Account, 2)
             handler.session.execute(RAISE_BALANCE)
             old.commit()
             old.get(Account, 2)
-            assert handler.session.get(Account, 1).postings == []
         old = joined(handler.session)
         old.get(Account, 2)
         handler.session.execute(RAISE_BALANCE)
@@ -614,9 +635,11 @@ def test_a_batch_ends_after_fifty_commands(consumer, monkeypatch):
 
 def test_the_savepoints_of_handlers_count_too(consumer, monkeypatch):
     monkeypatch.setattr("worker.processing.locks.service_locks.MAX_HOLDING_SECONDS", 60)
-    for number in range(30):
+    for _ in range(20):
+        consumer.send(lambda _: 1 // 0, key=uuid4().int % 2**62)
+    for number in range(20):
         consumer.send(lambda it, number=number: kept_savepoint(it.session, str(number)) or None)
-    assert consumer.settle() == [25, 5]
+    assert consumer.settle() == [35, 5]
 
 
 def test_a_batch_ends_soon_after_its_first_command_of_an_application_service(consumer, monkeypatch):

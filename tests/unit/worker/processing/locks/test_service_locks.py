@@ -137,13 +137,17 @@ def test_after_a_lock_the_rest_of_the_batch_waits_briefly(consumer, application)
     assert timeouts == ["10ms", "200ms"]
 
 
-def test_the_lock_timeout_of_a_handler_ends_with_its_command(consumer, monkeypatch):
+@pytest.mark.parametrize(
+    "change",
+    [text("SET LOCAL lock_timeout = 0"), select(func.set_config("lock_timeout", "0", True))],
+)
+def test_the_lock_timeout_of_a_handler_ends_with_its_command(consumer, monkeypatch, change):
     monkeypatch.setattr("worker.processing.locks.service_locks.MAX_HOLDING_SECONDS", 60)
     timeouts = []
 
     def body(handler):
         timeouts.append(handler.session.scalar(text("SHOW lock_timeout")))
-        handler.session.execute(text("SET LOCAL lock_timeout = 0"))
+        handler.session.execute(change)
 
     consumer.run(body, body)
     assert timeouts == ["200ms", "200ms"]
