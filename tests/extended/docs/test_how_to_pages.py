@@ -21,7 +21,6 @@ from tests.support.new_project import NewProject
 from tests.support.project import PACKAGES, ROOT, environment
 
 JOINED_PAGES = (
-    "application-service",
     "ask-another-component",
     "child-rows",
     "deadline",
@@ -42,8 +41,9 @@ JOINED_PAGES = (
     "tenants",
     "two-aggregates",
 )
-# tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
-PAGES = (*JOINED_PAGES, "web-api")
+# tests/extended/services runs the first of these, whose names another page has, too.
+# tests/extended/docs/test_web_api_page.py runs the second, which needs a broker.
+PAGES = (*JOINED_PAGES, "application-service", "web-api")
 EXAMPLES_WITH_OWN_TESTS = (
     "smallest",
     "publisher",
@@ -79,7 +79,6 @@ def join_entries(name: str) -> tuple[Any, ...]:
 
 
 AGGREGATES = join_entries("AGGREGATES")
-SERVICES = join_entries("SERVICES")
 TASK_HANDLERS = join_entries("TASK_HANDLERS")
 SCHEDULES = join_entries("SCHEDULES")
 SUBSCRIPTIONS = join_entries("SUBSCRIPTIONS")
