@@ -16,7 +16,8 @@ from persistence.engine import control_statements, errors
 from persistence.engine.database import Transaction
 from persistence.engine.deadlock_guard import DeadlockGuard
 
-_TIMEOUT_PATTERN = re.compile("lock_timeout|set_config", re.IGNORECASE)
+# `set_config` can get the name of the setting as a parameter.
+_TIMEOUT_PATTERN = re.compile(r"lock_timeout|set_config\s*\((?!')", re.IGNORECASE)
 
 
 @dataclass
@@ -114,7 +115,9 @@ class ServiceSegment(Segment):
             self._service_session.undo_command()
         if watcher.lock_error or _is_conflict(error):
             raise errors.CommandLocked(watcher.locked_row()) from None
-        if refusal := refusal_or_raise(error):
+        refusal = refusal_or_raise(error)
+        self._service_session.raise_if_commit_was_refused()
+        if refusal:
             raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
 
 

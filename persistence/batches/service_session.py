@@ -27,7 +27,7 @@ class ServiceSession(Session):
         self._connection = transaction.connection
         self._savepoint: NestedTransaction | None = None
         self._has_ended = False
-        self._has_refused_commit = False
+        self._commit_error: RuntimeError | None = None
         self._own_savepoints: set[NestedTransaction | None] = set()
         # The statements by which other sessions on the connection would undo this one's.
         self._harmful_rollbacks: set[str] = set()
@@ -57,13 +57,11 @@ class ServiceSession(Session):
         return transaction
 
     def commit(self) -> NoReturn:
-        self._has_refused_commit = True
-        raise RuntimeError(_COMMIT_MESSAGE)
+        self._commit_error = RuntimeError(_COMMIT_MESSAGE)
+        raise self._commit_error
 
     def rollback(self) -> None:
         """Undo the command's work so far. The command goes on."""
-        if self._has_refused_commit:  # Code that catches every error would lose its writes unseen.
-            raise RuntimeError(_COMMIT_MESSAGE)
         self.undo_command()
         self._savepoint = self._connection.begin_nested()
 
@@ -102,14 +100,21 @@ class ServiceSession(Session):
         ):
             yield
 
+    def raise_if_commit_was_refused(self) -> None:
+        """Raise the error again: code that has caught it may have dropped or repeated writes."""
+        if self._commit_error:
+            raise self._commit_error
+
     def write_command(self) -> None:
         """Flush, and call the hooks that a commit calls."""
         super().commit()
+        self.raise_if_commit_was_refused()
         if self._may_have_lost_write:
             raise RuntimeError(
                 "`self.session` was used inside the savepoint of another session, whose rollback"
                 " may have undone a write. Until that session is closed, use neither"
-                " `self.session` nor the lazy attributes of its objects."
+                " `self.session` nor the lazy attributes of its objects. For a savepoint of your"
+                " own, call `self.session.begin_nested()`, and not that of the connection."
             )
 
     def keep_command(self) -> None:

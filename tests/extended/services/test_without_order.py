@@ -57,11 +57,12 @@ def nightly(planned_at: datetime) -> Finish:
     return Finish()
 
 
-def test_a_corrected_dead_letter_stays_on_its_shard(sqlite):
+@pytest.mark.parametrize("command_id", [str(UUID(int=7)), str(UUID(int=8)), "invalid"])
+def test_a_corrected_dead_letter_stays_on_its_shard(sqlite, command_id):
     jobs = Service("job", Jobs, "command_id")
     component = compose(settings(shard_keys=frozenset("7")), (), services=[jobs])
     component.database = sqlite
-    invalid = messages.message("job.Begin", {"command_id": str(UUID(int=7)), "odd": 1})
+    invalid = messages.message("job.Begin", {"command_id": command_id, "odd": 1})
     Processor(component).apply([CommandDecoder(component.codec, 1000).decode(invalid)])
     (letter,) = DeadLetterReader(sqlite, "tests").newest(ALL_DEAD_LETTERS, 1)
     corrected = [with_corrected_body(component, letter, b"{}")[1] for _ in range(5)]

@@ -388,8 +388,24 @@ def commit_or_roll_back(session):
         session.rollback()
 
 
+def commit_until_it_works(session):
+    for _ in range(3):
+        with suppress(Exception):
+            session.execute(RAISE_BALANCE)
+            return session.commit()
+
+
+def commit_or_reject(session):
+    try:
+        session.commit()
+    except Exception:
+        raise DomainError("The database has refused it.") from None
+
+
 COMMITS = {
     "caught": commit_or_roll_back,
+    "repeated": commit_until_it_works,
+    "rejected": commit_or_reject,
     "commit": lambda session: session.commit(),
     "begin": begin,
     "connection": lambda session: session.connection().commit(),
@@ -525,6 +541,16 @@ def write_in_savepoints(session):
 def test_a_write_that_a_joined_session_undoes_fails_the_command(consumer, write):
     assert consumer.run(lambda handler: write(handler.session)) == ["failed"]
     assert "inside the savepoint of another session" in consumer.reasons()[0]
+
+
+def test_a_savepoint_of_the_connection_without_a_block_is_explained(consumer):
+    def body(handler):
+        savepoint = handler.session.connection().begin_nested()
+        handler.session.execute(RAISE_BALANCE)
+        savepoint.rollback()
+
+    assert consumer.run(body) == ["failed"]
+    assert "call `self.session.begin_nested()`" in consumer.reasons()[0]
 
 
 def test_writes_that_a_joined_session_keeps_are_no_mistake(consumer):

@@ -139,7 +139,11 @@ def test_after_a_lock_the_rest_of_the_batch_waits_briefly(consumer, application)
 
 @pytest.mark.parametrize(
     "change",
-    [text("SET LOCAL lock_timeout = 0"), select(func.set_config("lock_timeout", "0", True))],
+    [
+        text("SET LOCAL lock_timeout = 0"),
+        text("SELECT set_config('lock_timeout', '0', true)"),
+        select(func.set_config("lock_timeout", "0", True)),
+    ],
 )
 def test_the_lock_timeout_of_a_handler_ends_with_its_command(consumer, monkeypatch, change):
     monkeypatch.setattr("worker.processing.locks.service_locks.MAX_HOLDING_SECONDS", 60)
