@@ -17,7 +17,7 @@ from persistence.engine.database import Transaction
 from persistence.engine.deadlock_guard import DeadlockGuard
 
 # `set_config` can get the name of the setting as a parameter.
-_TIMEOUT_PATTERN = re.compile(r"lock_timeout|set_config\s*\((?!')", re.IGNORECASE)
+_TIMEOUT_PATTERN = re.compile("lock_timeout|set_config", re.IGNORECASE)
 
 
 @dataclass
@@ -65,6 +65,7 @@ class ServiceSegment(Segment):
         try:
             with session.guarding_connection(), self._transaction.watched_by(watcher):
                 yield
+            session.raise_if_commit_was_refused()
         except Exception as error:  # Any failure is undone.
             self._undo(error, watcher)
             raise

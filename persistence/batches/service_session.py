@@ -103,12 +103,11 @@ class ServiceSession(Session):
     def raise_if_commit_was_refused(self) -> None:
         """Raise the error again: code that has caught it may have dropped or repeated writes."""
         if self._commit_error:
-            raise self._commit_error
+            raise self._commit_error from None
 
     def write_command(self) -> None:
         """Flush, and call the hooks that a commit calls."""
         super().commit()
-        self.raise_if_commit_was_refused()
         if self._may_have_lost_write:
             raise RuntimeError(
                 "`self.session` was used inside the savepoint of another session, whose rollback"

@@ -60,7 +60,7 @@ def with_corrected_body(
         raise NotReplayable(str(error)) from error
     # A corrected follow-up or run gets a reserved id again, under which no sender can ask about it.
     is_own_command = decode_origin(letter.properties.get("headers", {})) is not FROM_SENDER
-    new_id = _new_id_in(component.settings.shard_keys)
+    new_id = _new_id_for(letter, component.settings.shard_keys)
     command_id = str(derive_command_id(new_id) if is_own_command else new_id)
     version = read_schema_version(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)
@@ -79,10 +79,11 @@ def with_corrected_body(
     return new_letter, decoded
 
 
-def _new_id_in(shard_keys: frozenset[str]) -> UUID:
-    """Return a random id of the shard, since the id can be the key of an application service."""
+def _new_id_for(letter: DeadLetterView, shard_keys: frozenset[str]) -> UUID:
+    """Return a random id of the letter's shard: the id can be the key of an application service."""
     new_id = uuid4()
-    return UUID(new_id.hex[:-1] + min(shard_keys)) if shard_keys else new_id
+    last_digit = min(shard_keys) if shard_keys else (letter.command_id or new_id).hex[-1]
+    return UUID(new_id.hex[:-1] + last_digit)
 
 
 def _with_corrected_event(

@@ -57,15 +57,20 @@ def nightly(planned_at: datetime) -> Finish:
     return Finish()
 
 
-@pytest.mark.parametrize("command_id", [str(UUID(int=7)), str(UUID(int=8)), "invalid"])
-def test_a_corrected_dead_letter_stays_on_its_shard(sqlite, command_id):
+@pytest.mark.parametrize(
+    ("command_id", "operator_keys"),
+    [(str(UUID(int=7)), ""), (str(UUID(int=8)), "7"), ("invalid", "7")],
+)
+def test_a_corrected_dead_letter_stays_on_its_shard(sqlite, command_id, operator_keys):
     jobs = Service("job", Jobs, "command_id")
     component = compose(settings(shard_keys=frozenset("7")), (), services=[jobs])
     component.database = sqlite
     invalid = messages.message("job.Begin", {"command_id": command_id, "odd": 1})
     Processor(component).apply([CommandDecoder(component.codec, 1000).decode(invalid)])
     (letter,) = DeadLetterReader(sqlite, "tests").newest(ALL_DEAD_LETTERS, 1)
-    corrected = [with_corrected_body(component, letter, b"{}")[1] for _ in range(5)]
+    operator = compose(settings(shard_keys=frozenset(operator_keys)), (), services=[jobs])
+    operator.database = sqlite
+    corrected = [with_corrected_body(operator, letter, b"{}")[1] for _ in range(5)]
     assert Processor(component).apply(corrected).counts == {"applied": 5}
 
 

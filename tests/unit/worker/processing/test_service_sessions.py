@@ -392,7 +392,8 @@ def commit_until_it_works(session):
     for _ in range(3):
         with suppress(Exception):
             session.execute(RAISE_BALANCE)
-            return session.commit()
+            session.commit()
+            break
 
 
 def commit_or_reject(session):

@@ -150,7 +150,8 @@ def test_the_lock_timeout_of_a_handler_ends_with_its_command(consumer, monkeypat
     timeouts = []
 
     def body(handler):
-        timeouts.append(handler.session.scalar(text("SHOW lock_timeout")))
+        # The name is a parameter, since a statement that has it in its text causes a reset.
+        timeouts.append(handler.session.scalar(select(func.current_setting("lock_timeout"))))
         handler.session.execute(change)
 
     consumer.run(body, body)
