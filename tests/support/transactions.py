@@ -169,6 +169,9 @@ async def run_in_tasks(client: Client, kind: str, url: sa.URL, plans: list[Plan]
     engine = async_sa.create_async_engine(url.set(drivername=driver), **engine_options(url))
     begin = async_sa.async_sessionmaker(engine).begin if kind == "async_session" else engine.begin
 
+    # Each share can wait for its stage in a thread, and the default pool may have too few.
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(CONCURRENCY))
+
     async def run_share(share: list[Plan]) -> None:
         for plan in share:
             await asyncio.to_thread(plan.wait_for_stage)
