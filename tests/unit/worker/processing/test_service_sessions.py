@@ -3,6 +3,7 @@
 import sys
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from types import SimpleNamespace
 from uuid import uuid4
 
@@ -15,13 +16,14 @@ from structlog.testing import capture_logs
 from domain import DomainError
 from persistence.engine.control_statements import begins_or_ends_transaction, split_statements
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.tables import inbox
+from persistence.tables import dead_letters, inbox
 from tests.sample.thing_table import things
 from tests.sample.things import THING
 from tests.support.callbacks import (
     CALLBACKS,
     Account,
     Base,
+    Callbacks,
     Consumer,
     Posting,
     Remark,
@@ -30,6 +32,7 @@ from tests.support.callbacks import (
 )
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE
+from worker import compose
 
 RAISE_BALANCE = update(Account).where(Account.id == 1).values(balance=Account.balance + 1)
 RAISE_BALANCE_SQL = "UPDATE app_accounts SET balance = balance + 1 WHERE id = 1"
@@ -324,7 +327,7 @@ def with_own_sessions(database, body):
             with Session(engine) as session:
                 result = body(session, name)
                 session.commit()
-        except Exception as error:
+        except Exception as error:  # Any error becomes a status, which the test compares.
             statuses.append("rejected" if isinstance(error, DomainError) else "failed")
         else:
             statuses.append("applied")
@@ -384,7 +387,7 @@ def begin(session):
 def commit_or_roll_back(session):
     try:
         session.commit()
-    except Exception:
+    except Exception:  # as hand-written code does
         session.rollback()
 
 
@@ -399,7 +402,7 @@ def commit_until_it_works(session):
 def commit_or_reject(session):
     try:
         session.commit()
-    except Exception:
+    except Exception:  # as hand-written code does
         raise DomainError("The database has refused it.") from None
 
 
@@ -427,6 +430,36 @@ def test_a_commit_fails_its_command_and_stores_nothing(consumer, commit):
     assert consumer.run(credit(2), body, credit(2)) == ["applied", "failed", "applied"]
     assert consumer.balances() == [10, 12]
     assert "Return `self.done()`" in consumer.reasons()[0]
+
+
+def test_a_commit_that_a_reaction_catches_fails_the_command(database, monkeypatch):
+    sessions = []
+
+    def body(handler):
+        sessions.append(handler.session)
+        return handler.done(handler.Ran(note="done"))
+
+    def react(event: Callbacks.Ran):
+        commit_until_it_works(sessions[0])
+
+    monkeypatch.setattr("tests.support.callbacks.compose", partial(compose, reactions=[react]))
+    create_tables(database)
+    consumer = Consumer(database, max_attempts=1)
+    assert consumer.run(body) == ["failed"]
+    assert "Return `self.done()`" in consumer.reasons()[0]
+    assert consumer.balances() == [10, 10]
+
+
+def test_the_dead_letter_of_a_caught_commit_has_no_values_of_rows(consumer):
+    remark = insert(Remark).values(text="confidential")
+
+    def body(handler):
+        commit_or_roll_back(handler.session)
+        handler.session.execute(remark)
+        handler.session.execute(remark)
+
+    assert consumer.run(body) == ["failed"]
+    assert "confidential" not in str(rows(consumer.database, dead_letters))
 
 
 def test_a_commit_past_all_guards_still_fails_only_its_command(consumer):
