@@ -1,4 +1,4 @@
-"""The segment of one command of an application service, whose SQL nobody has examined.
+"""The segment for one command of an application service. Its SQL can be anything.
 
 The command runs in a savepoint, and is written whole before the next begins. So it needs no proof.
 """
@@ -22,7 +22,7 @@ _TIMEOUT_PATTERN = re.compile("lock_timeout|set_config", re.IGNORECASE)
 
 @dataclass
 class Effects:
-    """What a command has done that concerns the later ones of its batch."""
+    """A command's effects on the transaction, which concern the later commands of its batch."""
 
     savepoint_count: int = 1
     may_have_set_timeout: bool = False
@@ -66,7 +66,7 @@ class ServiceSegment(Segment):
             with session.guarding_connection(), self._transaction.watched_by(watcher):
                 yield
             session.raise_if_commit_was_refused()
-        except Exception as error:  # Any failure is undone.
+        except Exception as error:  # Project code can raise anything. Undo it, then raise.
             self._undo(error, watcher)
             raise
         if watcher.lock_error:

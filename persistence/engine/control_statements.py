@@ -1,4 +1,4 @@
-"""Recognizes the SQL of a project whose effect would reach beyond its command."""
+"""Recognizes statements that begin or end a transaction, or change a setting of the session."""
 
 import re
 

@@ -477,7 +477,7 @@ class Transaction(AbstractContextManager["Transaction"]):
 
     @property
     def was_ended(self) -> bool:
-        """Whether somebody has called `commit` or `rollback` on its connection."""
+        """Whether `commit` or `rollback` was called directly on the connection."""
         return self._root is not None and not self._root.is_active
 
     def intercept_statements(self, run: Callable[[str, Any, Callable[[], None]], None]) -> None:

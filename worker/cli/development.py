@@ -22,6 +22,6 @@ def run_development(trial: bool) -> None:
             click.echo(HAS_TASK_HANDLERS_LINE)
         return
     with explain_missing_package_extra("console"):
-        from worker.tooling.dev.run import main  # noqa: PLC0415 - it needs that extra
+        from worker.tooling.dev.run import main  # noqa: PLC0415 - needs the extra `console`
 
     main()

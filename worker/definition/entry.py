@@ -1,4 +1,4 @@
-"""What the entries of `AGGREGATES` and `SERVICES` have in common."""
+"""The common base class of the entries of `AGGREGATES` and `SERVICES`."""
 
 import sys
 from abc import ABC, abstractmethod

@@ -39,7 +39,7 @@ ONLY_KEY = "all"  # stands for the key of an application service that has none
 
 _REQUIRED: Any = object()
 _RESERVED_NAMES = frozenset({"commands", "context", "done", "handle", "now", "session"})
-# Messages avoid `key=`, whose value would be masked as a secret.
+# Error texts avoid `key=`, because the log masks the text after it as a secret.
 _KEY_ADVICE = (
     'Set `key` to the field whose equal values must keep their order, such as "wallet_id". Or set'
     ' it to None for one order of all commands, or to "command_id" for no order.'
@@ -289,7 +289,7 @@ def describe_missing_view(name: str) -> str:
 
 
 class _Binding(NamedTuple):
-    """What a handler that the worker has created belongs to."""
+    """The entry and the unit of work that the worker gives to a handler."""
 
     service: Service
     unit: UnitOfWork

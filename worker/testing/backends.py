@@ -89,7 +89,7 @@ def skip_unless_sqlite_fits(
 
 
 def log_omissions(omissions: list[str]) -> None:
-    """Log what the database of a test lacks. pytest shows that if the test fails."""
+    """Log the parts missing from a test's database. pytest shows the log if the test fails."""
     if omissions:
         log.warning("%s", "\n".join([*omissions, WORLD_DATABASE_ADVICE]))
 

@@ -1,4 +1,4 @@
-"""Saves the time of a proof for a command that does only what an earlier one was proven to do.
+"""Skips the proof for a command whose footprint matches that of an earlier, proven command.
 
 It covers what is harmless whatever the values are. Any other command gets the whole proof.
 """
@@ -27,7 +27,7 @@ class Precedents:
         self._only_updates: set[type] = set()  # A new aggregate of these needs the whole proof.
 
     def add(self, command: Footprint) -> None:
-        """Note what a harmless command has done."""
+        """Remember the footprint of a harmless command."""
         if command.session and command.use.statements:
             self._statements |= command.use.statements
             self._hooks = hooks.registrations(command.session)
