@@ -38,7 +38,7 @@ from schemas.fields.parts import (
     make_schema_class,
 )
 from schemas.fields.scalar_types import SCALAR_TYPE_NAMES, SCALAR_TYPES
-from schemas.json_body import parse_foreign_json_body
+from schemas.json_body import parse_foreign_json_array, parse_foreign_json_body
 
 EventT = TypeVar("EventT")
 
@@ -76,11 +76,27 @@ class ForeignEventReader(Generic[EventT]):
             Undecodable: The body is not a JSON object, or a field is missing or invalid.
         """
         content = parse_foreign_json_body(body)
-        envelopes = {name: envelope or Envelope() for name in self.envelope_fields}
         try:
-            return self._event_class(**self.schema.read(content), **envelopes)
+            return self._create(content, envelope)
         except ValidationError as error:
             raise invalid_content_error(error) from error
+
+    def read_array(self, body: bytes, envelope: Envelope | None = None) -> list[EventT]:
+        """Read a JSON array of such objects, with the errors of `read` for its first bad item."""
+        events = []
+        for index, item in enumerate(parse_foreign_json_array(body)):
+            try:
+                events.append(self._create(to_object_if_empty(item), envelope))
+            except ValidationError as error:
+                at_index = ValidationError({str(index): error.messages})
+                raise invalid_content_error(at_index) from error
+        return events
+
+    def _create(self, content: object, envelope: Envelope | None) -> EventT:
+        if not isinstance(content, dict):
+            raise ValidationError("Not a JSON object.")
+        envelopes = {name: envelope or Envelope() for name in self.envelope_fields}
+        return self._event_class(**self.schema.read(content), **envelopes)
 
 
 class ForeignObjectSchema(PartSchema):

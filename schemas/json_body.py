@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable
 from json import JSONDecodeError
 from types import NoneType
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeVar
 from uuid import UUID
 
 import orjson
@@ -33,7 +33,15 @@ _PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
     b"[object Object]": "is what JavaScript makes of an object: send what JSON.stringify returns",
     b"{'": "is not JSON: it has single quotes, as Python writes objects",
 }
-_JSON_TYPE_NAMES = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
+_JSON_TYPE_NAMES = {
+    dict: "object",
+    list: "array",
+    str: "text (encoded twice?)",
+    bool: "boolean",
+    NoneType: "null",
+}
+
+_Container = TypeVar("_Container")
 
 
 def to_compact_json(content: dict[str, Any]) -> str:
@@ -58,7 +66,7 @@ def parse_json_body(body: bytes) -> dict[str, Any]:
     Raises:
         Undecodable: The body is anything else. The kind of the error is `malformed`.
     """
-    return _parse_json_object(body, _decode_strict_json)
+    return _parse_json(body, _decode_strict_json, dict)
 
 
 def parse_foreign_json_body(body: bytes) -> dict[str, Any]:
@@ -67,7 +75,12 @@ def parse_foreign_json_body(body: bytes) -> dict[str, Any]:
     NaN and Infinity are parsed too, and a repeated name gets the value `AMBIGUOUS`, so that they
     matter only in a field that is read.
     """
-    return _parse_json_object(body, _decode_foreign_json)
+    return _parse_json(body, _decode_foreign_json, dict)
+
+
+def parse_foreign_json_array(body: bytes) -> list[Any]:
+    """Parse a body like `parse_foreign_json_body`, but require an array."""
+    return _parse_json(body, _decode_foreign_json, list)
 
 
 def parse_json_field(name: str, text: str) -> Any:
@@ -87,7 +100,7 @@ def parse_json_field(name: str, text: str) -> Any:
     raise Undecodable("invalid", f"{name}: {problem}", {name: [problem]})
 
 
-def _parse_json_object(body: bytes, decode: Callable[[str], Any]) -> dict[str, Any]:
+def _parse_json(body: bytes, decode: Callable[[str], Any], wanted: type[_Container]) -> _Container:
     body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell add a byte order mark
     try:
         value = decode(body.decode())
@@ -100,9 +113,10 @@ def _parse_json_object(body: bytes, decode: Callable[[str], Any]) -> dict[str, A
         raise json_nested_too_deeply_error() from error
     except ValueError as error:
         raise _malformed_body_error(body, "has a number of too many digits") from error
-    if not isinstance(value, dict):
+    if not isinstance(value, wanted):
         type_name = _JSON_TYPE_NAMES.get(type(value), "number")
-        raise _malformed_body_error(body, f"is a JSON {type_name}, and not a JSON object")
+        problem = f"is a JSON {type_name}, and not a JSON {_JSON_TYPE_NAMES[wanted]}"
+        raise _malformed_body_error(body, problem)
     return value
 
 

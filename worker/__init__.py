@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from worker import _old_paths, package_clashes
 
 __all__ = [
+    "NO_ID",
     "Aggregate",
     "AsyncTaskHandler",
     "Client",
@@ -18,6 +19,7 @@ __all__ = [
     "Outcome",
     "QueueMissing",
     "Rate",
+    "RawMessage",
     "RemoteCommand",
     "Result",
     "RetryLater",
@@ -44,9 +46,11 @@ _MODULE_BY_LAZY_EXPORT = {
     "ClientClosed": "worker.client.requests",
     "Component": "worker.component",
     "Envelope": "schemas.envelope",
+    "NO_ID": "worker.definition.subscription",
     "Outcome": "worker.client.outcome",
     "QueueMissing": "worker.runtime.exceptions",
     "Rate": "worker.definition.rate",
+    "RawMessage": "schemas.raw_message",
     "RemoteCommand": "worker.client.remote",
     "Result": "worker.client.outcome",
     "RetryLater": "worker.definition.retry_later",
@@ -66,6 +70,7 @@ _MODULE_BY_LAZY_EXPORT = {
 
 if TYPE_CHECKING:
     from schemas.envelope import Envelope
+    from schemas.raw_message import RawMessage
     from worker.__main__ import main
     from worker.client.client import Client
     from worker.client.outcome import Outcome, Result
@@ -80,7 +85,7 @@ if TYPE_CHECKING:
     from worker.definition.retry_later import RetryLater
     from worker.definition.schedule import Schedule
     from worker.definition.service import Service, ServiceHandler
-    from worker.definition.subscription import Subscription
+    from worker.definition.subscription import NO_ID, Subscription
     from worker.definition.task_handler import TaskHandler
     from worker.runtime.exceptions import QueueMissing
     from worker.runtime.showing import json_text

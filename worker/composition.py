@@ -33,7 +33,7 @@ from worker.definition.schedule import Schedule, check_schedules
 from worker.definition.service import Service
 from worker.definition.subscription import (
     Subscription,
-    check_subscription_queue_name,
+    check_subscription_settings,
     check_subscriptions,
 )
 from worker.definition.task_handler import (
@@ -106,8 +106,7 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     component = Component(settings, definition, build_message_codec(definition))
     for task_handler in definition.task_handlers:
         check_task_handler_settings(task_handler, settings)
-    if definition.subscriptions:
-        check_subscription_queue_name(settings)
+    check_subscription_settings(definition.subscriptions, settings)
     if definition.services and not settings.keeps_order:
         raise SettingsError(
             "SERVICES needs SINGLE_ACTIVE_CONSUMER=true, because parallel consumers would deadlock"

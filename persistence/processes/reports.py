@@ -10,6 +10,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from enum import StrEnum
 from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
@@ -86,6 +87,35 @@ class UnmatchedArrival(NamedTuple):
     at: float
 
 
+class ForeignQueueState(StrEnum):
+    """Whether a consumer reads a foreign queue, or why not. The values are stored."""
+
+    STANDBY = "standby"
+    CONNECTING = "connecting"
+    OCCUPIED = "occupied"  # It has another consumer.
+    READ = "read"
+    MISSING = "missing"
+    FORBIDDEN = "forbidden"
+    STREAM = "stream"
+    FAILING = "failing"  # for any other reason, which the log gives
+
+
+class ForeignQueueReport(NamedTuple):
+    """What one consumer does with a foreign queue.
+
+    Attributes:
+        name: The name of the queue.
+        state: A `ForeignQueueState`, or a state that a later release has added.
+        subscribed_at: When it last subscribed, as a Unix time by the database's clock, if ever.
+        has_left: Whether it has since stopped in an orderly way, as the queue's only consumer.
+    """
+
+    name: str
+    state: str = ForeignQueueState.STANDBY
+    subscribed_at: float | None = None
+    has_left: bool = False
+
+
 @dataclass(frozen=True)
 class SubscriptionReport:
     """The facts about subscriptions that only a consumer knows.
@@ -95,11 +125,13 @@ class SubscriptionReport:
             the consumer does not bind: it stands by, or `DECLARE` is false.
         arrivals: One entry for each subscribed exchange and name.
         unmatched: One entry for each exchange that has delivered such an event.
+        queues: One entry for each foreign queue.
     """
 
     refused_bindings: list[tuple[str, str]] | None
     arrivals: list[EventArrivals]
     unmatched: list[UnmatchedArrival] = field(default_factory=list)
+    queues: list[ForeignQueueReport] = field(default_factory=list)
 
     def to_json(self) -> dict[str, Any]:
         """Return the value for the column `subscriptions`."""
@@ -108,6 +140,7 @@ class SubscriptionReport:
             "refused_bindings": refused and [list(binding) for binding in refused],
             "arrivals": [entry._asdict() for entry in self.arrivals],
             "unmatched": [entry._asdict() for entry in self.unmatched],
+            "queues": [entry._asdict() for entry in self.queues],
         }
 
     @classmethod
@@ -123,6 +156,10 @@ class SubscriptionReport:
             unmatched=[
                 UnmatchedArrival(*(entry[field] for field in UnmatchedArrival._fields))
                 for entry in stored.get("unmatched", ())  # Older releases do not report it.
+            ],
+            queues=[
+                ForeignQueueReport(*(entry[field] for field in ForeignQueueReport._fields))
+                for entry in stored.get("queues", ())
             ],
         )
 
@@ -298,6 +335,19 @@ def record_taken_queue_token(
     is_own_row = _process_table_columns.id == process_id
     update = process_table.update().where(is_own_row | _process_table_columns.token.in_(names))
     database.write(update.values(token=case((is_own_row, name))))
+
+
+def read_last_reader(
+    database: Database, component_name: str, queue: str
+) -> ForeignQueueReport | None:
+    """Return the report of the consumer that has subscribed to a foreign queue last, if any."""
+    column = _process_table_columns.subscriptions
+    query = select_filtered_by_component(process_table, column).where(column.is_not(None))
+    rows = database.read(query, {"component": component_name})
+    reports = [SubscriptionReport.from_json(stored) for (stored,) in rows if stored]
+    entries = [entry for report in reports for entry in report.queues]
+    readers = [entry for entry in entries if entry.name == queue and entry.subscribed_at]
+    return max(readers, key=lambda entry: entry.subscribed_at or 0, default=None)
 
 
 def record_hung_command(

@@ -23,7 +23,12 @@ from typing import Any, NamedTuple
 
 from domain import messages
 from persistence.config.masking import map_json_strings
-from persistence.search.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch, Reading
+from persistence.search.text_search import (
+    REDACTION_PLACEHOLDER,
+    PersonalDataSearch,
+    Reading,
+    decompressed,
+)
 
 # A JSON Schema with only `properties`, for the fields of an object, or `additionalProperties`, for
 # the values of a mapping. That of a list describes its items, and an empty one tells nothing.
@@ -105,6 +110,7 @@ class HeaderRole(Enum):
     OWN = auto()  # nothing of a person
     SCHEDULE = auto()  # the same, but it marks the body as that of a run
     NAME = auto()
+    SENDER = auto()
     ID = auto()
 
 
@@ -308,6 +314,8 @@ class PersonSearch:
             role = self._declarations.role_of_header(name)
             if role is HeaderRole.NAME:
                 yield from self._words_in_name(str(value))
+            elif role is HeaderRole.SENDER:
+                yield from self._words_in_sender(str(value))
             elif role is HeaderRole.ID or name in _ID_HEADERS:
                 yield from self._words_in_json(value, {})
             elif role is None and not _OWN_HEADER.fullmatch(name):
@@ -323,6 +331,8 @@ class PersonSearch:
 
     def _words_in_body(self, body: str | bytes, outline: Outline) -> list[str]:
         """Search a body. One that is no JSON is one value, without its UUIDs, times and keys."""
+        if isinstance(body, bytes):
+            body = decompressed(body)
         content = _parse(body)
         if isinstance(content, _Members | list):
             with suppress(RecursionError):

@@ -1,12 +1,14 @@
-"""Search stored values for a text, ignoring case, Unicode normal form, encoding and JSON escapes.
+"""Search stored values for a text, ignoring case, Unicode normal form, encoding and escapes.
 
 A sender can store any bytes, so their encoding and their depth of escapes are unknown. The search
-therefore decodes a value in every plausible way, normalises each result, and compares it with the
-normalised search text. No database can do that, so the comparison runs in Python.
+therefore decompresses a value, decodes it in every plausible way, normalises each result, and
+compares it with the normalised search text. No database can do that, so this runs in Python.
 """
 
+import html
 import json
 import re
+import zlib
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 from unicodedata import normalize
@@ -21,6 +23,7 @@ from persistence.engine.paging import batch_ids_by_body_size
 REDACTION_PLACEHOLDER = "[forgotten]"
 MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
+MAX_DECOMPRESSED_BYTES = 2**27  # as large as the largest message of RabbitMQ 3
 
 # Characters that readers do not tell apart, or that editors replace automatically.
 _EQUIVALENT_CHARACTERS = str.maketrans(
@@ -31,6 +34,9 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 )
 # The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
+_GZIP_AND_ZLIB_PREFIXES = (b"\x1f\x8b", b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
+_GZIP_OR_ZLIB_HEADER = 32 + zlib.MAX_WBITS
+_XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 _UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
 _BACKSLASH_ESCAPE_PATTERN = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
@@ -76,6 +82,8 @@ class TextSearch:
 
     def readings(self, value: str | bytes) -> Iterator[Reading]:
         """Yield each plausible reading of a value, unless none of them can match."""
+        if isinstance(value, bytes):
+            value = decompressed(value)
         if self._is_ruled_out(value):
             return
         for decoded in _possible_decodings(value):
@@ -192,6 +200,17 @@ class ColumnTextSearch(NamedTuple):
             yield from (row_id for row_id in batch if row_id in matches)
 
 
+def decompressed(value: bytes) -> bytes:
+    """Return the content of a value in the format gzip or zlib, and any other value as it is."""
+    if not value.startswith(_GZIP_AND_ZLIB_PREFIXES):
+        return value
+    try:
+        content = zlib.decompressobj(_GZIP_OR_ZLIB_HEADER).decompress(value, MAX_DECOMPRESSED_BYTES)
+    except zlib.error:  # It only begins like such a value.
+        return value
+    return content or value
+
+
 def _normalize_text_for_search(text: str) -> str:
     """Normalise a text for searching: fold case, collapse whitespace, unify quotes and dashes."""
     if text.isascii() and text.isprintable() and "  " not in text and "`" not in text:
@@ -225,6 +244,8 @@ def _possible_unescapings(text: str) -> Iterator[str]:
         # UTF-16 that was read byte by byte has a NUL beside each Latin letter.
         text = text.replace("\0", "")
         yield text
+    if "&" in text and _XML_REFERENCE.search(text):
+        yield _XML_REFERENCE.sub(lambda reference: html.unescape(reference[0]), text)
     if "\\" not in text:
         return
     # Outside JSON a backslash can mean anything, so also try the text without backslashes.

@@ -133,9 +133,12 @@ _SCHEDULE = "retry-schedule"  # in a stored run of a schedule: the name of the s
 # In a foreign event and in its command: where the event was published.
 _EXCHANGE = "retry-exchange"
 _ROUTING_KEY = "retry-routing-key"
+_QUEUE = "retry-queue"  # only if a foreign queue has delivered it
 _EVENT = "retry-event"  # marks a body as a foreign event, which is never a command
 # A foreign event is stored with the subscription's name as type. This keeps the publisher's type.
 _PUBLISHED_TYPE = "retry-type"
+# A foreign event is stored without the property `reply_to`, so that no outcome is sent there.
+_PUBLISHED_REPLY_TO = "retry-reply-to"
 _INTERNAL = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 # In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
 _DEFAULTS = "retry-defaults"
@@ -149,7 +152,7 @@ _ERROR = "retry-error"
 # In a replayed command: the time of its first attempt, and the id of its first dead letter.
 _REPLAY_ORDER = "retry-origin"
 
-_OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _EVENT, _INTERNAL)
+_OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _QUEUE, _EVENT, _INTERNAL)
 _OF_COMMANDS = (
     *(_ATTEMPT, _FIRST, _HISTORY, _REPLAY_ORDER, *_OF_ORIGIN),
     *(_DEFAULTS, _LAST, _GIVEN_UP, _GIVE_UP_REASON, _ERROR),
@@ -213,6 +216,10 @@ class RetryHeaders:
         except (ValueError, TypeError):  # It was cut off or edited, so no field may be ignored.
             return set()
 
+    @property
+    def published_reply_to(self) -> str | None:
+        return _text_or_none(self._headers.get(_PUBLISHED_REPLY_TO))
+
     def published_type(self, stored_type: str | None) -> object:
         return self._headers.get(_PUBLISHED_TYPE, stored_type)
 
@@ -230,7 +237,8 @@ class RetryHeaders:
 def decode_origin(headers: Mapping[str, Any]) -> Origin:
     """Return the origin of a stored command. A sender's own headers must never come here."""
     if _EXCHANGE in headers:
-        return FromEvent(str(headers[_EXCHANGE]), str(headers.get(_ROUTING_KEY, "")))
+        routing_key = str(headers.get(_ROUTING_KEY, ""))
+        return FromEvent(str(headers[_EXCHANGE]), routing_key, _text_or_none(headers.get(_QUEUE)))
     if _CAUSE in headers:
         try:
             return FromCommand(UUID(str(headers[_CAUSE])))
@@ -239,6 +247,10 @@ def decode_origin(headers: Mapping[str, Any]) -> Origin:
     if _SCHEDULE in headers:
         return FromSchedule(str(headers[_SCHEDULE]))
     return FROM_SENDER
+
+
+def _text_or_none(value: object) -> str | None:
+    return None if value is None else str(value)
 
 
 # This is asked of each message in the queue, so it runs no Python code.
@@ -260,6 +272,7 @@ class _Changes(TypedDict, total=False):
     last_attempt: Annotated[LastAttempt, _LAST]
     default_paths: Annotated[str, _DEFAULTS]
     published_type: Annotated[str | None, _PUBLISHED_TYPE]
+    published_reply_to: Annotated[str, _PUBLISHED_REPLY_TO]
 
 
 def encode_headers(**changes: Unpack[_Changes]) -> dict[str, Any]:
@@ -277,6 +290,8 @@ def encode_headers(**changes: Unpack[_Changes]) -> dict[str, Any]:
                 headers |= {_SCHEDULE: value.name, _INTERNAL: 1}
             case FromEvent():
                 headers |= {_EXCHANGE: value.exchange, _ROUTING_KEY: value.routing_key}
+                if value.queue is not None:
+                    headers[_QUEUE] = value.queue
             case FromSender() | False:
                 pass
             case _:
@@ -319,7 +334,12 @@ def without_failures(headers: Mapping[str, Any]) -> dict[str, Any]:
 
 def role_in_search(name: str) -> HeaderRole | None:
     """Return how `forget` treats one of these headers; None for any other header."""
-    roles = {_ROUTING_KEY: HeaderRole.NAME, _CAUSE: HeaderRole.ID, _SCHEDULE: HeaderRole.SCHEDULE}
+    roles = {
+        _ROUTING_KEY: HeaderRole.NAME,
+        _PUBLISHED_REPLY_TO: HeaderRole.SENDER,
+        _CAUSE: HeaderRole.ID,
+        _SCHEDULE: HeaderRole.SCHEDULE,
+    }
     return roles.get(name, HeaderRole.OWN) if is_retry_header(name) else None
 
 

@@ -103,10 +103,14 @@ class FromSchedule:
 
 @dataclass(frozen=True, slots=True)
 class FromEvent:
-    """It is a foreign event that was published here, or the command that was made of one."""
+    """It is a foreign event that was published here, or the command that was made of one.
+
+    `queue` is the foreign queue that has delivered it, or None for the queue of subscriptions.
+    """
 
     exchange: str
     routing_key: str
+    queue: str | None = None
 
 
 Origin = FromSender | FromCommand | FromSchedule | FromEvent

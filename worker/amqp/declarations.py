@@ -59,9 +59,24 @@ class BindingDeclaration(NamedTuple):
     key: str
 
 
+class ForeignSources(NamedTuple):
+    """The bindings and the foreign queues by which subscriptions get their events."""
+
+    bindings: Sequence[Binding] = ()
+    queues: Sequence[str] = ()
+
+
+NO_FOREIGN_SOURCES = ForeignSources()
+
+
 def foreign_exchange(name: str) -> Declaration:
     """Return the declaration by which another system's exchange can be inspected."""
     return Declaration("exchange", name, {}, is_foreign=True)
+
+
+def foreign_queue(name: str) -> Declaration:
+    """Return the declaration by which another system's queue can be inspected."""
+    return Declaration("queue", name, {}, is_foreign=True)
 
 
 def dead_letter_queue_name(settings: BrokerSettings) -> str:

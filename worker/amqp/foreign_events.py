@@ -7,6 +7,7 @@ from typing import Any
 from persistence.waiting.encoding import encode_headers, is_retry_header
 from persistence.waiting.kinds import FromEvent
 from schemas.envelope import Envelope
+from schemas.raw_message import RawMessage
 from worker.amqp.wire import (
     ReceivedMessage,
     message_from_stored_command,
@@ -25,15 +26,20 @@ _BROKER_HEADER_PATTERN = re.compile(
 )
 
 
-def as_foreign_event(message: ReceivedMessage, exchange: str, routing_key: str) -> ReceivedMessage:
+def as_foreign_event(
+    message: ReceivedMessage, exchange: str, routing_key: str, queue: str | None = None
+) -> ReceivedMessage:
     """Return an event as its dead letter would hold it, with our headers that name its origin.
 
-    The `reply_to` is dropped: the publisher of an event gets no outcome.
+    The `reply_to` becomes one of these headers: the publisher of an event gets no outcome. `queue`
+    is the foreign queue that has delivered it, if any.
     """
     headers = _published_headers(message.headers)
-    origin = FromEvent(to_storable_text(exchange), to_storable_text(routing_key))
+    origin = FromEvent(to_storable_text(exchange), to_storable_text(routing_key), queue)
     # It is internal, so that nothing is published if it becomes a dead letter.
     headers |= encode_headers(origin=origin, is_foreign_event=True, is_internal=True)
+    if message.reply_to:
+        headers |= encode_headers(published_reply_to=message.reply_to)
     event = message._replace(headers=headers, reply_to=None, is_stored=True)
     return message_from_stored_command(event.to_stored_command())._replace(size=message.size)
 
@@ -64,6 +70,17 @@ def envelope_of(event: ReceivedMessage) -> Envelope:
         correlation_id=event.correlation_id,
         timestamp=event.timestamp,
         headers=_published_headers(event.headers),
+    )
+
+
+def raw_message_of(event: ReceivedMessage) -> RawMessage:
+    """Return the envelope of an event with its body and its remaining properties."""
+    return RawMessage(
+        **vars(envelope_of(event)),
+        body=event.body,
+        content_type=event.content_type,
+        content_encoding=event.content_encoding,
+        reply_to=event.retry_headers.published_reply_to,
     )
 
 

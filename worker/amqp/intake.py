@@ -4,7 +4,7 @@ from bisect import bisect_left
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from time import monotonic, sleep
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from pika import BasicProperties
 from pika.channel import Channel
@@ -17,6 +17,8 @@ from worker.runtime.exceptions import BrokerUnavailable
 MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
 # A message that was requeued this often may be crashing its consumers. The queue's limit is 20.
 REDELIVERIES_UNTIL_SUSPECTED_POISON = 2
+# Messages that were counted in a queue may never arrive: they expire, or go to another consumer.
+MAX_SILENCE_BEFORE_FIRST_DELIVERIES_SECONDS = 1.0
 
 
 class Delivery(NamedTuple):
@@ -37,6 +39,8 @@ class Intake:
     Attributes:
         unacknowledged_bytes: The approximate memory that the unacknowledged messages occupy.
     """
+
+    _consumer_arguments: ClassVar[dict[str, Any] | None] = None
 
     def __init__(
         self, broker: Broker, queue: str, prefetch: int, priority_headers: Sequence[str] = ()
@@ -65,7 +69,10 @@ class Intake:
         broker.call(self._channel.basic_qos, prefetch_count=prefetch)
         # Wait for the reply, because the broker may refuse the subscription.
         reply = broker.call(
-            self._channel.basic_consume, queue=queue, on_message_callback=self._on_message
+            self._channel.basic_consume,
+            queue=queue,
+            on_message_callback=self._on_message,
+            arguments=self._consumer_arguments,
         )
         self._consumer_tag: str | None = reply.consumer_tag
 
@@ -155,21 +162,20 @@ class Intake:
             return
         message = message_from_pika(properties, body, self._priority_headers)
         message = self._add_envelope(message, method, properties)
-        is_suspected_poison = False
-        if method.redelivered:
-            # A quorum queue counts redeliveries in `x-delivery-count`. Versions that also send
-            # `x-acquired-count` count only failed deliveries there, so a missing header means 0.
-            # Without any count, every redelivered message is suspect.
-            headers = properties.headers or {}
-            default_count = 0 if "x-acquired-count" in headers else None
-            count = headers.get("x-delivery-count", default_count)
-            is_suspected_poison = (
-                not isinstance(count, int) or count >= REDELIVERIES_UNTIL_SUSPECTED_POISON
-            )
+        is_suspected_poison = method.redelivered and self._is_suspect(properties.headers or {})
         self.unacknowledged_bytes += message.size
         delivery = Delivery(method.delivery_tag, is_suspected_poison, message, monotonic())
         self._unacknowledged[delivery.tag] = delivery
         self._not_yet_taken.append(delivery)
+
+    def _is_suspect(self, headers: dict[str, Any]) -> bool:
+        """Tell whether a redelivered message has come back so often that it may crash consumers."""
+        # A quorum queue counts redeliveries in `x-delivery-count`. Versions that also send
+        # `x-acquired-count` count only failed deliveries there, so a missing header means 0.
+        # Without any count, every redelivered message is suspect.
+        default_count = 0 if "x-acquired-count" in headers else None
+        count = headers.get("x-delivery-count", default_count)
+        return not isinstance(count, int) or count >= REDELIVERIES_UNTIL_SUSPECTED_POISON
 
     def _add_envelope(
         self, message: ReceivedMessage, method: Any, properties: BasicProperties
@@ -180,6 +186,18 @@ class Intake:
 
 class EventIntake(Intake):
     """An intake whose messages are foreign events, never commands."""
+
+    _foreign_queue: str | None = None
+
+    @property
+    def awaits_first_deliveries(self) -> bool:
+        """Whether suspects may still be on their way that have to be stored before other work."""
+        return False
+
+    @property
+    def holds_first_suspects(self) -> bool:
+        """Whether such suspects have arrived, and are not acknowledged yet."""
+        return False
 
     def read_arrived(self, max_count: int) -> None:
         """Read on while events keep arriving, up to one batch, so that batches grow with load."""
@@ -195,7 +213,79 @@ class EventIntake(Intake):
     ) -> ReceivedMessage:
         # No header is trimmed, because any of them may hold the id.
         message = message._replace(headers=properties.headers or {})
-        return as_foreign_event(message, method.exchange, method.routing_key)
+        return as_foreign_event(message, method.exchange, method.routing_key, self._foreign_queue)
+
+
+class ForeignQueueIntake(EventIntake):
+    """An intake of a queue whose delivery limit may be 1, so that a second crash loses messages.
+
+    The first redelivery makes a suspect. Those among the first `prefetch` deliveries are taken
+    before any other message, whose translation might end the process.
+
+    Args:
+        broker: An open connection.
+        queue: The name of the queue.
+        prefetch: The maximum number of unacknowledged deliveries.
+        ready_count: The messages in the queue, or None if this user may not count them.
+    """
+
+    # This changes nothing, but a stream refuses it. Otherwise it would skip its backlog silently.
+    _consumer_arguments: ClassVar[dict[str, Any] | None] = {"x-priority": 0}
+
+    def __init__(self, broker: Broker, queue: str, prefetch: int, ready_count: int | None) -> None:
+        self._foreign_queue = queue
+        self._prefetch = prefetch
+        self._may_count = ready_count is not None
+        # Tags count the deliveries from 1.
+        self._awaited_tag = prefetch if ready_count is None else min(ready_count, prefetch)
+        self._newest_tag = 0
+        self._last_suspect_tag = 0
+        super().__init__(broker, queue, prefetch)
+
+    @property
+    def awaits_first_deliveries(self) -> bool:
+        return self._newest_tag < self._awaited_tag
+
+    @property
+    def holds_first_suspects(self) -> bool:
+        oldest_tag = next(iter(self._unacknowledged), None)
+        return oldest_tag is not None and oldest_tag <= self._last_suspect_tag
+
+    def read_arrived(self, max_count: int) -> None:
+        super().read_arrived(max_count)
+        if not self.awaits_first_deliveries:
+            return
+        self._broker.step()
+        silence = monotonic() - self._broker.last_received_at
+        is_full = self.unacknowledged_bytes >= MAX_BATCH_BYTES and not self.holds_first_suspects
+        if is_full or silence > MAX_SILENCE_BEFORE_FIRST_DELIVERIES_SECONDS:
+            self._awaited_tag = 0
+
+    def take(self, max_count: int) -> list[Delivery]:
+        """Remove the next deliveries. Those ahead of a suspect become suspects, for their order."""
+        waiting = self._not_yet_taken
+        suspect_count = self._last_suspect_tag - waiting[0].tag + 1 if waiting else 0
+        if suspect_count > 0:
+            taken = super().take(min(max_count, suspect_count))
+            return [each._replace(is_suspected_poison=True) for each in taken]
+        return [] if self.awaits_first_deliveries else super().take(max_count)
+
+    def flush_acknowledgements(self) -> None:
+        if self._may_count:
+            super().flush_acknowledgements()
+        else:  # The channel, at least, has passed them on when it answers.
+            self._broker.call(self._channel.basic_qos, prefetch_count=self._prefetch)
+
+    def _is_suspect(self, headers: dict[str, Any]) -> bool:
+        return True
+
+    def _on_message(
+        self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
+    ) -> None:
+        super()._on_message(channel, method, properties, body)
+        self._newest_tag = method.delivery_tag
+        if method.redelivered and method.delivery_tag <= self._prefetch:
+            self._last_suspect_tag = method.delivery_tag
 
 
 def listen_to_exchange(

@@ -48,6 +48,7 @@ _DEAD_LETTER_LIST_COLUMNS = (
 _ORIGIN_FIELD_GROUPS = (
     ("cause_id", "is_internal"),
     ("exchange", "routing_key", "is_event"),
+    ("queue",),
     ("schedule",),
 )
 # `dead show` prints each of these fields as a section with its own heading.

@@ -22,7 +22,7 @@ from worker.cli.shared_options import (
 from worker.component import Component
 from worker.operations import correcting, letters, tasks
 from worker.operations.actions import OperatorActions
-from worker.operations.foreign_events import stored_foreign_event
+from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import describe_dated_commands
 from worker.operations.replaying import SingleReplayResult
 from worker.runtime.exceptions import NotReplayable
@@ -93,7 +93,7 @@ def _check_corrected_body(
 ) -> None:
     """Validate a corrected body from a file or else from an editor, and send nothing."""
     if body_file:
-        correcting.with_corrected_body(component, letter, to_utf8(body_file.read()))
+        correcting.with_corrected_body(component, letter, _read_body(component, letter, body_file))
     else:
         audit_message_content_access(letters=[letter.id])
         _edit_dead_letter_body_in_editor(component, letter)
@@ -108,7 +108,7 @@ def _replay_with_corrected_body(
     if is_task:
         click.echo(tasks.CORRECTED_TASK_WARNING, err=True)
     if body_file:
-        corrected_body = to_utf8(body_file.read())
+        corrected_body = _read_body(actions.component, letter, body_file)
     else:
         corrected_body = _edit_dead_letter_body_in_editor(actions.component, letter)
         if is_task:  # The editor has hidden the warning.
@@ -121,8 +121,18 @@ def _replay_with_corrected_body(
     _print_replay_confirmation(letter.id, description, result)
 
 
+def _read_body(component: Component, letter: DeadLetterView, body_file: IO[bytes]) -> bytes:
+    content = body_file.read()
+    return content if is_read_raw(component, letter) else to_utf8(content)
+
+
 def _edit_dead_letter_body_in_editor(component: Component, letter: DeadLetterView) -> bytes:
     """Open a dead letter's body in an editor until it is valid, keeping the edits each time."""
+    if not correcting.is_editable(component, letter):
+        raise click.ClickException(
+            "Its body is no JSON. Correct it in a file, and pass that with --body. You get the"
+            f" stored bytes by `{cli_program_name()} dead export`."
+        )
     body = pretty_json(letter.body.decode(errors="backslashreplace")).encode()
     while saved_body := click.edit(body, extension=".json"):
         body = to_utf8(saved_body)

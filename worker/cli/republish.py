@@ -60,7 +60,7 @@ def republish(
             raise click.UsageError("--since must be in the past, and before --until.")
         if queue is not None:
             with invalid_input_as_usage_error():
-                require_subscriber_queue(actions.component.settings, queue)
+                require_subscriber_queue(actions.component, queue)
         selection = EventSelection(start, end, types, queue)
         with Republication(actions.component, actions.reader, selection) as republication:
             with printing.console.status("Counting"):

@@ -42,7 +42,7 @@ CODES_BY_TITLE = {
     "Retrying or blocked": ("commands-overdue", "commands-failing", "commands-locked"),
     "Dead letters": ("dead-letters", "dead-letter-cause"),
     "Tasks": ("*task*",),
-    "Subscribed events": ("*subscription*", "*binding*", "only-*"),
+    "Subscribed events": ("*subscription*", "*binding*", "only-*", "foreign-queue-*"),
     "Database": ("database-*", "schema-*", "migration-missing", "incoming-late"),
     "Broker": ("broker-*", "queue-missing", "exchange-missing", "command-queue-unchecked"),
     "Consumers": (

@@ -12,7 +12,11 @@ from persistence.engine.queries import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
 from persistence.waiting.reports.counts import read_longest_wait_seconds
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
+from worker.amqp.declarations import (
+    NO_FOREIGN_SOURCES,
+    queue_and_exchange_declarations,
+    subscription_queue_declaration,
+)
 from worker.amqp.management import ManagementClient
 from worker.amqp.topology import inspect_declaration
 from worker.component import Component
@@ -26,6 +30,7 @@ from worker.operations.doctor.findings import (
     DATABASE_CHECK_SUBJECT,
     TOPOLOGY_CHECK_SUBJECT,
 )
+from worker.operations.doctor.foreign_queues import read_foreign_queues
 from worker.operations.doctor.queue_status import read_queue_status
 from worker.operations.doctor.queues import check_queue_existence_and_usage
 from worker.operations.doctor.report import DoctorReport
@@ -92,7 +97,7 @@ class BrokerProbe:
 
     def __init__(self, settings: Settings, component: Component | None) -> None:
         self._settings = settings
-        self._bindings = component.definition.bindings if component else []
+        self.sources = component.definition.foreign_sources if component else NO_FOREIGN_SOURCES
         self._broker: Broker | None = None
         self._management = ManagementClient(settings)
         self._retry_management_at = 0.0
@@ -107,11 +112,15 @@ class BrokerProbe:
                 declaration.name: inspect_declaration(self._broker, declaration)
                 for declaration in queue_and_exchange_declarations(settings)
             }
-            if self._bindings:
+            if self.sources.bindings:
                 report.subscription_status = self._read_subscription_status(self._broker)
+            read_queues = partial(read_foreign_queues, self._broker, names=self.sources.queues)
+            report.foreign_queues = self._read(read_queues)
         except BrokerUnavailable as error:
             self.disconnect()
-            report.add_findings(BROKER_CHECK_SUBJECT, [explain_broker_error(settings, error)])
+            report.add_findings(
+                BROKER_CHECK_SUBJECT, [explain_broker_error(settings, error, self.sources)]
+            )
             sample.broker_error = mask_secrets(str(error))
             return
         for state in states.values():
@@ -124,8 +133,11 @@ class BrokerProbe:
             sample.queued = status.ready
             sample.consumers = status.consumers
             sample.held = status.unacknowledged
-        if report.subscription_status and report.subscription_status.queue.exists:
-            sample.queued_events = report.subscription_status.queue.messages
+        queues = [
+            each.queue for each in (report.subscription_status, *report.foreign_queues) if each
+        ]
+        counts = [queue.messages for queue in queues if queue.exists]
+        sample.queued_events = sum(counts) if counts else None
 
     def _read_subscription_status(self, broker: Broker) -> SubscriptionStatus:
         """Inspect the queue of subscriptions.
@@ -134,7 +146,8 @@ class BrokerProbe:
         queue's policies and arguments checked, so the overview lacks the findings about them.
         """
         queue = subscription_queue_declaration(self._settings.component_name)
-        return self._read(lambda api: read_subscription_status(broker, api, queue, self._bindings))
+        bindings = self.sources.bindings
+        return self._read(lambda api: read_subscription_status(broker, api, queue, bindings))
 
     def _read(self, read: Callable[[ManagementClient | None], T]) -> T:
         """Read with the management API. If that fails, read without it for a while."""

@@ -20,7 +20,7 @@ from worker.operations.letters import describe_dead_letter
 UNREDACTED_DEAD_LETTER_FIELDS = frozenset(
     {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
     | {"cause_id", "is_internal", "schedule"}  # The component writes these; senders cannot.
-    | {"exchange", "routing_key", "is_event"}  # Like `type`, these name a subscribed event.
+    | {"exchange", "routing_key", "queue", "is_event"}  # Like `type`, these name an event.
 )
 UNREDACTED_EVENT_HEADERS = (
     "aggregate-type",

@@ -33,7 +33,7 @@ class MetricsSample:
         held: The number of unacknowledged messages, according to the management API.
         consumers: The number of consumers of the command queue.
         broker_error: The reason why the broker could not be reached.
-        queued_events: The number of ready messages in the queue of subscriptions.
+        queued_events: The number of ready messages in the queues that subscriptions read.
     """
 
     at: datetime

@@ -15,6 +15,7 @@ from worker.operations.doctor.findings import (
     TOPOLOGY_CHECK_SUBJECT,
     CheckFinding,
 )
+from worker.operations.doctor.foreign_queues import check_foreign_queues
 from worker.operations.doctor.processes import check_readiness_endpoints
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.doctor.subscriptions import check_subscriptions
@@ -109,9 +110,7 @@ class MetricsSampler(Thread):
         sample = MetricsSample(datetime.now(UTC))
         self._broker_probe.measure(report, sample)
         self._measure_database(report, sample)
-        if status := report.subscription_status:
-            findings = check_subscriptions(status, report.processes, self._settings)
-            report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
+        self._check_subscriptions(report)
         report.add_findings(PROCESSES_CHECK_SUBJECT, check_readiness_endpoints(self._settings))
         self.first_seen_at = {
             finding.problem_key: self.first_seen_at.get(finding.problem_key, sample.at)
@@ -126,6 +125,15 @@ class MetricsSampler(Thread):
             self.last_hour.append(sample)
         self._day.append_mean_if_due(sample, self._hour)
         self.latest = sample
+
+    def _check_subscriptions(self, report: DoctorReport) -> None:
+        settings = self._settings
+        sources = self._broker_probe.sources
+        if status := report.subscription_status:
+            findings = check_subscriptions(status, report.processes, settings, sources)
+            report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
+        findings = check_foreign_queues(report.foreign_queues, report.processes, settings, sources)
+        report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
 
     def _measure_database(self, report: DoctorReport, sample: MetricsSample) -> None:
         """Measure the database. The first time, also read the past for the plots."""

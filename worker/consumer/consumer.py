@@ -4,6 +4,7 @@ Begin with `Consumer.run`. From `_consume`, a batch goes to `batcher.py`, which 
 and acknowledges them, and to `worker/processing/processor.py`, which applies them.
 """
 
+from collections import deque
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
@@ -13,7 +14,6 @@ from time import monotonic, thread_time
 from persistence.engine.errors import PersistenceError
 from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
-from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
@@ -25,11 +25,12 @@ from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
 from worker.consumer.due_listener import DueListener
+from worker.consumer.foreign_queue import ForeignQueue
 from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.consumer.queue_claims import claim_queues
 from worker.consumer.subscription_monitor import SubscriptionMonitor, UnmatchedEventLog
-from worker.consumer.subscriptions import Subscriptions
+from worker.consumer.subscriptions import EventQueue, OwnQueue, QueueReader
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
 from worker.processing.incoming import open_reader
@@ -51,10 +52,11 @@ from worker.runtime.stop import StopFlag
 # Between two reads while `MAX_BATCH_BYTES` of messages are held.
 READ_INTERVAL_WHEN_FULL_SECONDS = 0.1
 DRAIN_POLL_SECONDS = 0.05
+URGENT_POLL_SECONDS = 0.05
 # A random time in this range, so that consumers do not act in step.
 RECONNECT_DELAY_RANGE_SECONDS = (0.1, 0.5)
 
-BatchSource = Batcher | DeadLetterQueue | Subscriptions
+BatchSource = Batcher | DeadLetterQueue | QueueReader
 
 
 class Consumer:
@@ -93,7 +95,8 @@ class Consumer:
         self._known_locks = ActiveConsumerLocks() if settings.keeps_order else LongLocks()
         self._translator = EventTranslator(component, UnmatchedEventLog())
         self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._subscriptions: Subscriptions | None = None  # while active, if the component has any
+        self._event_queues = _list_event_queues(component, health, self._translator)
+        self._readers = deque[QueueReader]()  # of these queues, while this consumer is active
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
         incoming = open_reader(database, settings.component_name, settings.max_message_bytes)
         self._dead_letter_queue = DeadLetterQueue(
@@ -101,8 +104,6 @@ class Consumer:
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)
-        monitor = SubscriptionMonitor(component, self._translator.counts, self._refused_bindings)
-        monitor.register(health)
         self._metrics = ConsumerMetrics(database, health)
         if settings.shard_keys:
             schedules = component.definition.schedules
@@ -210,20 +211,32 @@ class Consumer:
             listener.read()
             self._wait_for_work(broker, intake, batcher)
             self._run_batch(batcher)
-            # Wait lists that have just grown are served before foreign events can add to them.
-            if self._subscriptions and not scheduler.owes_rows:
-                self._run_batch(self._subscriptions)
+            if self._readers:
+                self._run_event_batches(scheduler)
             self._run_batch(self._dead_letter_queue)
             self._set_not_ready_if_tables_locked(batcher)
             is_announced = is_announced or self._announce_if_bound()
         self._health.set_serving(False)
+
+    def _run_event_batches(self, scheduler: Scheduler) -> None:
+        """Give each queue of events its turn, beginning with the one that has waited longest."""
+        for _ in range(len(self._readers)):
+            # Wait lists that have just grown are served before foreign events can add to them.
+            if scheduler.owes_rows:
+                return
+            reader = self._readers[0]
+            self._readers.rotate(-1)
+            self._run_batch(reader)
+            while reader.is_urgent:
+                self._pause.wait_for_data(min(reader.seconds_until_work, URGENT_POLL_SECONDS))
+                self._run_batch(reader)
 
     def _announce_if_bound(self) -> bool:
         """Log that this consumer works, unless its bindings are still being made. Tell which.
 
         Publishers may begin at this line, and an event that finds no binding is lost.
         """
-        if self._subscriptions and self._subscriptions.awaits_bindings:
+        if any(queue.awaits_bindings for queue in self._event_queues):
             return False
         log.info("consuming", queue=self._settings.command_queue)
         return True
@@ -293,8 +306,8 @@ class Consumer:
         """
         message_count = len(intake)
         seconds = min(batcher.seconds_until_work, self._dead_letter_queue.seconds_until_work)
-        if self._subscriptions:
-            seconds = min(seconds, self._subscriptions.seconds_until_work)
+        for reader in self._readers:
+            seconds = min(seconds, reader.seconds_until_work)
         if self._is_buffer_full(intake):
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
             seconds = min(seconds, READ_INTERVAL_WHEN_FULL_SECONDS)
@@ -317,7 +330,7 @@ class Consumer:
 
     def _is_buffer_full(self, intake: Intake) -> bool:
         """Tell whether so many bytes of commands or events are held that reading must slow down."""
-        if self._subscriptions and self._subscriptions.unacknowledged_bytes >= MAX_BATCH_BYTES:
+        if any(reader.unacknowledged_bytes >= MAX_BATCH_BYTES for reader in self._readers):
             return True
         return intake.unacknowledged_bytes >= MAX_BATCH_BYTES
 
@@ -335,18 +348,17 @@ class Consumer:
         self._dead_letter_queue.stop()
         batcher.stop()
         intake.stop(cancel=not self._settings.keeps_order)
-        sources: list[BatchSource] = [batcher, self._dead_letter_queue]
-        if self._subscriptions:
-            self._subscriptions.stop()
-            sources.append(self._subscriptions)
+        for reader in self._readers:
+            reader.stop()
+        sources: list[BatchSource] = [batcher, self._dead_letter_queue, *self._readers]
         while any(source.unsettled for source in sources):
             self._stop.raise_if_drain_is_over()
             has_settled = [self._run_batch(source) for source in sources]
             self._pause.wait_for_data(0 if any(has_settled) else DRAIN_POLL_SECONDS)
         self._senders.write()
         intake.flush_acknowledgements()
-        if self._subscriptions:
-            self._subscriptions.flush_acknowledgements()
+        for reader in self._readers:
+            reader.finish_draining()
 
     # Connections, and the objects that last as long as one subscription
 
@@ -396,22 +408,17 @@ class Consumer:
 
     @contextmanager
     def _reading_subscribed_events(self, broker: Broker, scheduler: Scheduler) -> Iterator[None]:
-        """Read the queue of subscriptions during the block, if the component has any."""
-        if self._component.definition.subscriptions:
-            connect = partial(self._connect, "subscriptions")
-            create_batcher = partial(self._new_event_batcher, scheduler)
-            self._subscriptions = Subscriptions(self._component, broker, connect, create_batcher)
+        """Read the queues of events during the block, if the component has any."""
+        connect = partial(self._connect, "subscriptions")
+        create_batcher = partial(self._new_event_batcher, scheduler)
+        for queue in self._event_queues:
+            reader = QueueReader(self._component, queue, broker, connect, create_batcher)
+            self._readers.append(reader)
         try:
             yield
         finally:
-            if self._subscriptions:
-                self._subscriptions.close()
-            self._subscriptions = None
-
-    def _refused_bindings(self) -> set[Binding] | None:
-        """Return the refused bindings, or None on standby. Other threads call this."""
-        subscriptions = self._subscriptions
-        return subscriptions.refused_bindings if subscriptions else None
+            while self._readers:
+                self._readers.pop().close()
 
     def _new_scheduler(self) -> Scheduler:
         database = self._component.database
@@ -458,3 +465,14 @@ class Consumer:
         return Deliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )
+
+
+def _list_event_queues(
+    component: Component, health: Health, translator: EventTranslator
+) -> list[EventQueue]:
+    """Return the queues that the subscriptions read, and have the process report on them."""
+    definition = component.definition
+    own = OwnQueue(component.settings, definition.bindings)
+    foreign = [ForeignQueue(component, name, health.activity) for name in definition.foreign_queues]
+    SubscriptionMonitor(component, translator.counts, own, foreign).register(health)
+    return [own, *foreign] if definition.bindings else [*foreign]

@@ -1,13 +1,20 @@
-"""Exports a consumer's counts of events and its refused bindings: in metrics, report and log."""
+"""Exports a consumer's counts of events, refused bindings and foreign queues, to be monitored."""
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 
-from persistence.processes.reports import EventArrivals, SubscriptionReport, UnmatchedArrival
+from persistence.processes.reports import (
+    EventArrivals,
+    ForeignQueueState,
+    SubscriptionReport,
+    UnmatchedArrival,
+)
 from persistence.waiting.kinds import FromEvent
 from worker.amqp.bindings import Binding
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
+from worker.consumer.foreign_queue import ForeignQueue
+from worker.consumer.subscriptions import OwnQueue
 from worker.definition.subscription import describe_subscribed, versions_by_event
 from worker.processing.translation import OTHER_EVENTS_LABEL, EventFate
 from worker.runtime.health import Health
@@ -52,26 +59,29 @@ class SubscriptionMonitor:
     Args:
         component: The component whose subscriptions are monitored.
         counts: The counts of events, which the main thread raises.
-        read_refused_bindings: Returns the refused bindings, or None while the consumer stands by.
+        own_queue: Knows the refused bindings.
+        foreign_queues: Each knows whether it is read.
     """
 
     def __init__(
         self,
         component: Component,
         counts: EventCounts,
-        read_refused_bindings: Callable[[], Collection[Binding] | None],
+        own_queue: OwnQueue,
+        foreign_queues: Sequence[ForeignQueue],
     ) -> None:
         self._component = component
         self._bindings = component.definition.bindings
         self._versions = versions_by_event(component.definition.subscriptions)
         self._counts = counts
-        self._read_refused_bindings = read_refused_bindings
+        self._own_queue = own_queue
+        self._foreign_queues = foreign_queues
         self._reported_counts: EventCounts = {}
         self._last_seen_at: dict[tuple[str, str, str], float] = {}
 
     def register(self, health: Health) -> None:
         """Add the metrics and the report to the process, if the component has subscriptions."""
-        if not self._bindings:
+        if not self._component.definition.subscriptions:
             return
         health.metrics.add_callback_counter(
             "subscribed_events",
@@ -85,6 +95,12 @@ class SubscriptionMonitor:
             self._flag_missing_bindings,
             "exchange name",
         )
+        health.metrics.add_callback_gauge(
+            "unread_queues",
+            "1 while the active consumer does not read a foreign queue.",
+            self._flag_unread_queues,
+            "queue",
+        )
         health.activity.report_subscriptions_with(self._build_report)
 
     def _count_events(self) -> EventCounts:
@@ -97,18 +113,26 @@ class SubscriptionMonitor:
             for fate in fates:
                 counts[exchange, name, fate] = 0
             counts[exchange, OTHER_EVENTS_LABEL, EventFate.UNSUBSCRIBED] = 0
+        for queue in self._foreign_queues:
+            for fate in (EventFate.TRANSLATED, EventFate.SKIPPED, EventFate.FAILED):
+                counts["", queue.name, fate] = 0
         counts.update(dict(self._counts))  # A copy, because the main thread may add a key.
         return {(exchange, name, str(fate)): n for (exchange, name, fate), n in counts.items()}
 
     def _refused_bindings(self) -> Collection[Binding] | None:
         """Return the refused bindings, or None if this consumer does not bind."""
-        return self._read_refused_bindings() if self._component.settings.declare else None
+        return self._own_queue.refused_bindings if self._component.settings.declare else None
 
     def _flag_missing_bindings(self) -> dict[Binding, int] | None:
         refused = self._refused_bindings()
         if refused is None:
             return None
         return {binding: int(binding in refused) for binding in self._bindings}
+
+    def _flag_unread_queues(self) -> dict[tuple[str], int] | None:
+        reports = [queue.report for queue in self._foreign_queues]
+        active = [each for each in reports if each.state != ForeignQueueState.STANDBY]
+        return {(each.name,): int(each.state != ForeignQueueState.READ) for each in active} or None
 
     def _build_report(self) -> SubscriptionReport:
         """Return the report for the table `processes`. Only one thread may call this."""
@@ -118,6 +142,7 @@ class SubscriptionMonitor:
             refused_bindings=None if refused is None else sorted(refused),
             arrivals=[self._describe_arrivals(*event) for event in self._versions],
             unmatched=self._describe_unmatched(),
+            queues=[queue.report for queue in self._foreign_queues],
         )
 
     def _note_new_arrivals(self) -> None:

@@ -1,8 +1,13 @@
-"""Reads foreign events from the queue of subscriptions, and applies their commands in batches."""
+"""Reads foreign events from a queue, and applies their commands in batches.
+
+`QueueReader` does that for the component's own queue of subscriptions and for each foreign queue.
+They differ in how they are taken over, which `OwnQueue` and `ForeignQueue` know.
+"""
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from time import monotonic
+from typing import Protocol
 
 from persistence.engine.errors import PersistenceError
 from persistence.write_probe import check_database_writable
@@ -22,6 +27,7 @@ from worker.consumer.side_connection import SideConnection
 from worker.consumer.takeover import POLL_INTERVAL_SECONDS, Predecessors, QueueWait, judge_occupancy
 from worker.processing.decoding import MessageBatch
 from worker.processing.transaction import BatchResult
+from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings
@@ -30,20 +36,47 @@ MAX_RECONNECT_DELAY_SECONDS = 10.0
 MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0
 
 
-class Subscriptions:
-    """Reads the queue of subscriptions on a connection of its own, whose loss stops no commands.
+class EventQueue(Protocol):
+    """A queue with foreign events. Its methods that take a connection may raise its loss."""
+
+    name: str
+    loss_event: str  # what is logged if it cannot be read
+    awaits_bindings: bool  # until the first round of bindings has ended, or its connection has
+
+    def begin(self) -> None:
+        """Note that this consumer has become the active one."""
+
+    def end(self) -> None:
+        """Note that it is no longer."""
+
+    def tend(self, broker: Broker) -> None:
+        """Declare and bind the queue, if that is due."""
+
+    def subscribe_if_free(self, broker: Broker) -> EventIntake | None:
+        """Subscribe, unless another consumer may still hold messages. Never wait for that."""
+
+    def note_drained(self, broker: Broker) -> None:
+        """Note that all events are acknowledged, and that the connection is about to be dropped."""
+
+    def note_error(self, error: BrokerUnavailable) -> None:
+        """Note why the queue cannot be read. This may raise a clearer error."""
+
+    def forget_connection(self) -> None:
+        """Note that the connection has ended."""
+
+
+class QueueReader:
+    """Reads a queue of events on a connection of its own, whose loss stops no commands.
 
     Nor does a database error that only the events meet, such as a lock on their aggregate's table.
     They stay unacknowledged then, and are tried again after a backoff.
 
     Args:
         component: The component whose subscriptions these are.
+        queue: The queue to read.
         main: The connection of the command queue. Its I/O loop serves the second one too.
         connect: Begins to open a second connection beside the given one, without waiting.
         create_batcher: Returns the batcher that applies the events of one connection.
-
-    Attributes:
-        awaits_bindings: True until the first round of bindings has ended, or its connection has.
     """
 
     batch_for_dry_run: MessageBatch = ()  # No event may keep the process from taking commands.
@@ -51,32 +84,31 @@ class Subscriptions:
     def __init__(
         self,
         component: Component,
+        queue: EventQueue,
         main: Broker,
         connect: Callable[[Broker], Broker],
         create_batcher: Callable[[Intake], Batcher],
     ) -> None:
         self._settings = component.settings
         self._database = component.database
-        self._bindings = component.definition.bindings
         self._main = main
         self._create_batcher = create_batcher
-        self._queue = subscription_queue_declaration(component.settings.component_name)
+        self._queue = queue
         self._connection = SideConnection(
             connect,
             Backoff(0.5, MAX_RECONNECT_DELAY_SECONDS),
             queue=self._queue.name,
-            loss_event="cannot read the queue of subscriptions",
-            on_loss=self.close,
+            loss_event=queue.loss_event,
+            on_loss=self._drop_connection,
         )
-        self.awaits_bindings = component.settings.declare
-        # These four last as long as one connection.
-        self._setup: _QueueSetup | None = None
+        # These three last as long as one connection.
         self._intake: EventIntake | None = None
         self._batcher: Batcher | None = None
         self._is_announced = False
         self._retry_batch_at = 0.0
         self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
         self._logged_refusals = LoggedErrors()
+        queue.begin()
 
     @property
     def unsettled(self) -> bool:
@@ -92,10 +124,13 @@ class Subscriptions:
         return 0 if self._intake is None else self._intake.unacknowledged_bytes
 
     @property
-    def refused_bindings(self) -> set[Binding]:
-        """The bindings whose exchange is missing or forbidden. Other threads may read this."""
-        setup = self._setup
-        return setup.refused_bindings if setup else set()
+    def is_urgent(self) -> bool:
+        """Whether no other batch may run, because its crash could make the broker drop events."""
+        if self._intake is None:
+            return False
+        if self._intake.awaits_first_deliveries:
+            return True
+        return self._intake.holds_first_suspects and self.seconds_until_work <= 0
 
     @property
     def seconds_until_work(self) -> float:
@@ -113,12 +148,16 @@ class Subscriptions:
         Raises:
             PersistenceError: There is an outage. All events are kept for the next step.
         """
+        result = BatchResult()
         with self._connection.handling_loss():
             if not self._connection.is_stopped:
-                self._connect_and_read()
+                self._try_to_read()
             if self._batcher is not None and monotonic() >= self._retry_batch_at:
-                return self._run_batch(self._batcher)
-        return BatchResult()
+                result = self._run_batch(self._batcher)
+        # A crash would double each batch whose acknowledgement has not reached the queue.
+        if any(item.has_random_id for item, _ in result.settled):
+            self.flush_acknowledgements()
+        return result
 
     def stop(self) -> None:
         """Take no more events from the queue. Those that were delivered can still be settled."""
@@ -133,29 +172,40 @@ class Subscriptions:
             if self._intake is not None:
                 self._intake.flush_acknowledgements()
 
+    def finish_draining(self) -> None:
+        """Flush the last acknowledgements of an orderly stop."""
+        self.flush_acknowledgements()
+        with self._connection.handling_loss():
+            if self._intake is not None and (broker := self._connection.poll(self._main)):
+                self._queue.note_drained(broker)
+
     def close(self) -> None:
-        """Drop the connection. Unacknowledged events return to the queue."""
-        self._setup = None
+        """Leave the queue. Unacknowledged events return to it."""
+        self._drop_connection()
+        self._queue.end()
+
+    def _drop_connection(self) -> None:
         self._intake = None
         self._batcher = None
         self._is_announced = False
-        self.awaits_bindings = False
+        self._queue.forget_connection()
         self._connection.drop()
 
-    def _connect_and_read(self) -> None:
-        broker = self._connection.poll(self._main)
-        if broker is None:
-            return
-        if self._setup is None:
-            declare_one(broker, self._settings, self._queue)
-            self._setup = _QueueSetup(broker, self._settings, self._queue, self._bindings)
-        self._setup.renew_bindings_if_due()
-        if self._intake is None and self._setup.may_subscribe():
-            self._subscribe(broker)
+    def _try_to_read(self) -> None:
+        try:
+            if broker := self._connection.poll(self._main):
+                self._subscribe_and_read(broker)
+        except BrokerUnavailable as error:
+            self._queue.note_error(error)
+            raise
+
+    def _subscribe_and_read(self, broker: Broker) -> None:
+        self._queue.tend(broker)
+        if self._intake is None:
+            self._subscribe_if_free(broker)
         if self._intake is not None:
             self._intake.read_arrived(self._settings.batch_size)
-        if not self._setup.awaits_bindings:
-            self.awaits_bindings = False
+        if not self._queue.awaits_bindings:
             self._announce_reading_once()
 
     def _announce_reading_once(self) -> None:
@@ -163,10 +213,11 @@ class Subscriptions:
             self._is_announced = True
             log.info("reading subscribed events", queue=self._queue.name)
 
-    def _subscribe(self, broker: Broker) -> None:
-        self._intake = EventIntake(broker, self._queue.name, self._settings.prefetch_count)
-        self._batcher = self._create_batcher(self._intake)
-        self._connection.forget_losses()
+    def _subscribe_if_free(self, broker: Broker) -> None:
+        self._intake = self._queue.subscribe_if_free(broker)
+        if self._intake is not None:
+            self._batcher = self._create_batcher(self._intake)
+            self._connection.forget_losses()
 
     def _run_batch(self, batcher: Batcher) -> BatchResult:
         """Run the next batch. Raise a `PersistenceError` only if commands would meet it too."""
@@ -185,6 +236,59 @@ class Subscriptions:
             self._batch_backoff.reset()
             self._logged_refusals.clear()
         return result
+
+
+class OwnQueue:
+    """The component's queue of subscriptions, which it declares, binds and takes over."""
+
+    loss_event = "cannot read the queue of subscriptions"
+
+    def __init__(self, settings: Settings, bindings: Sequence[Binding]) -> None:
+        self._settings = settings
+        self._bindings = bindings
+        self._declaration = subscription_queue_declaration(settings.component_name)
+        self._setup: _QueueSetup | None = None
+        self._is_active = False
+        self.name = self._declaration.name
+        self.awaits_bindings = False
+
+    @property
+    def refused_bindings(self) -> set[Binding] | None:
+        """The bindings whose exchange is missing or forbidden; None on standby. Thread-safe."""
+        setup = self._setup
+        if setup:
+            return setup.refused_bindings
+        return set() if self._is_active else None
+
+    def begin(self) -> None:
+        self._is_active = True
+        self.awaits_bindings = self._settings.declare
+
+    def end(self) -> None:
+        self._is_active = False
+
+    def tend(self, broker: Broker) -> None:
+        if self._setup is None:
+            declare_one(broker, self._settings, self._declaration)
+            self._setup = _QueueSetup(broker, self._settings, self._declaration, self._bindings)
+        self._setup.renew_bindings_if_due()
+        if not self._setup.awaits_bindings:
+            self.awaits_bindings = False
+
+    def subscribe_if_free(self, broker: Broker) -> EventIntake | None:
+        if self._setup is None or not self._setup.may_subscribe():
+            return None
+        return EventIntake(broker, self.name, self._settings.prefetch_count)
+
+    def note_drained(self, broker: Broker) -> None:
+        """Do nothing: the token tells the successor."""
+
+    def note_error(self, error: BrokerUnavailable) -> None:
+        """Do nothing: the doctor asks the broker about this queue."""
+
+    def forget_connection(self) -> None:
+        self._setup = None
+        self.awaits_bindings = False
 
 
 class _QueueSetup:

@@ -15,6 +15,7 @@ from persistence.application import MetaData
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
+from worker.amqp.declarations import ForeignSources
 from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
 from worker.definition.entry import Entry
@@ -105,6 +106,15 @@ class ComponentDefinition:
         code += [called_function(each.function) for each in self.subscriptions]
         code += [called_function(each.function) for each in self.reactions]
         return [getattr(each, "__module__", None) or "" for each in code]
+
+    @property
+    def foreign_queues(self) -> list[str]:
+        """The queues that subscriptions read, and that somebody else declares."""
+        return [each.queue for each in self.subscriptions if each.queue]
+
+    @property
+    def foreign_sources(self) -> ForeignSources:
+        return ForeignSources(self.bindings, self.foreign_queues)
 
     @property
     def bindings(self) -> list[Binding]:

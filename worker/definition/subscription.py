@@ -3,7 +3,8 @@
 from bisect import insort
 from collections.abc import Callable, Sequence
 from dataclasses import KW_ONLY, dataclass, field, is_dataclass
-from typing import Any, TypeVar
+from enum import Enum
+from typing import Any, Final, Literal, TypeVar
 
 from domain.introspection import DefinitionError
 from domain.introspection.functions import (
@@ -15,11 +16,15 @@ from domain.introspection.functions import (
 from domain.messages import Command
 from schemas.envelope import Envelope
 from schemas.foreign_events import ForeignEventReader, ForeignObjectSchema
+from schemas.raw_message import RawMessage
 from worker.amqp.bindings import Binding, has_wildcard
 from worker.amqp.declarations import (
     MAX_AMQP_NAME_BYTES,
+    consumer_lock_queue_names,
+    dead_letter_queue_name,
     exceeds_amqp_name_limit,
     subscription_queue_declaration,
+    subscription_token_name,
 )
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
@@ -29,13 +34,42 @@ _EventT = TypeVar("_EventT")
 _KEYS_OF_ALL_EVENTS = ("#", "")  # for a topic exchange, and for a direct one
 
 
+class _NoId(Enum):
+    NO_ID = "NO_ID"
+
+    def __repr__(self) -> str:
+        return self.name
+
+
+NO_ID: Final = _NoId.NO_ID
+"""Says that a message has no id. Pass it as a subscription's `id`, or return it from that function.
+
+Each delivery gets a new id, so the message takes effect *at least* once. It takes effect twice if
+its sender repeats it, or if the consumer is killed or cut off between a commit and its
+acknowledgement. That doubles one batch at most, and an orderly stop doubles nothing.
+
+Never use a hash of the body instead. Equal messages would count as repeats, so "grant, revoke,
+grant, revoke" would lose its last two. Shards cannot use `NO_ID`.
+"""
+
+NO_ID_ON_SHARDS = "Shards need an id to agree which of them keeps a message. Let `id` return one."
+
+_IdOf = Callable[[_EventT], object] | Literal[_NoId.NO_ID] | None
+
+
+@dataclass
+class _NoFields:
+    """Stands for a `RawMessage`, of whose body the subscription declares no field."""
+
+
 @dataclass(frozen=True, init=False)
 class Subscription:
     """A function that the consumer calls once for each event of a name, from another's exchange.
 
     List it in `SUBSCRIPTIONS`. The component binds its queue `<component>.subscriptions` to the
     exchange, which it never declares. An event that arrives twice takes effect once. The inbox has
-    only a hash of its id, so store the id yourself if you need to know whether it has arrived.
+    only a hash of its id, so store the id yourself if you need to know whether it has arrived. To
+    read a queue that exists already, use `of_queue`.
 
     **Bindings.** The consumer renews them every few seconds, and never removes one. A subscription
     with neither a name nor a key binds `#` and the empty key. If you remove the last subscription,
@@ -72,18 +106,21 @@ class Subscription:
         function: Takes the event, and returns one command of this component, or `None`. It must not
             do input or output. The annotation of its parameter is a dataclass with the fields that
             it needs; other fields of the event are ignored. A field of the type `Envelope` gets
-            the routing key, the properties and the headers. The function may be called more than
-            once for an event, and cannot read state: the command's handler does that. It can also
-            be a method, a `functools.partial` or an object with `__call__`.
+            the routing key, the properties and the headers. With the annotation `RawMessage`, it
+            gets the unparsed message. The function may be called more than once for an event, and
+            cannot read state: the command's handler does that. It can also be a method, a
+            `functools.partial` or an object with `__call__`.
         version: The value of the header `schema-version` that is read. An absent header means 1.
             `None` reads any version that no subscription with the same name reads, also one such as
             `v1`.
         id: Takes the event and returns its id. By default, that is the `message_id`. If several
             publishers number their events each on its own, include the publisher. An event that
-            cannot be read gets no id from this function, so each copy becomes a dead letter.
+            cannot be read gets no id from this function, so each copy becomes a dead letter. For
+            events without an id, pass or return `NO_ID`.
         key: The key of the binding, by default the name. An event whose routing key fits it as a
             topic pattern, such as `order.paid.*`, matches too.
         event_class: The dataclass that `function` takes.
+        queue: For an entry of `of_queue`, the queue. Its `exchange` is empty.
 
     Raises:
         DefinitionError: An attribute is invalid, or the dataclass has no JSON form.
@@ -108,9 +145,10 @@ class Subscription:
     function: Callable[[Any], Command | None]
     _: KW_ONLY
     version: int | None = 1
-    id: Callable[[Any], object] | None = None
+    id: _IdOf[Any] = None
     key: str | None = None
     event_class: type[Any] = field(init=False)
+    queue: str | None = field(init=False)
     _reader: ForeignEventReader[Any] = field(init=False, repr=False, compare=False)
 
     # The type variable is here and not on the class, so that one tuple can hold all subscriptions.
@@ -121,7 +159,7 @@ class Subscription:
         function: Callable[[_EventT], Command | None],
         *,
         version: int | None = 1,
-        id: Callable[[_EventT], object] | None = None,
+        id: _IdOf[_EventT] = None,
         key: str | None = None,
     ) -> None:
         _check_amqp_name(exchange, "exchange")
@@ -140,25 +178,62 @@ class Subscription:
                 f"{subject} needs None or an integer that is not negative as `version`, not"
                 f" {version!r}."
             )
-        if id is not None:
+        self._set_function(function, id, description)
+        # The instance is frozen.
+        vars(self).update(exchange=exchange, name=name, version=version, key=key, queue=None)
+
+    @classmethod
+    def of_queue(
+        cls,
+        queue: str,
+        function: Callable[[_EventT], Command | None],
+        id: _IdOf[_EventT] = None,
+    ) -> "Subscription":
+        """Return an entry that reads a queue which somebody else declares.
+
+        The active consumer reads it on a connection of its own, and needs only the permission to
+        read it. It never declares, binds or changes the queue, and subscribes when that has had no
+        consumer for two seconds. The function gets every message, whatever its type and version,
+        and also if this component has published it. A dead letter keeps the whole body.
+
+        Shards and `SINGLE_ACTIVE_CONSUMER=false` refuse such an entry.
+
+        Args:
+            queue: The name of a classic queue or a quorum queue.
+            function: Takes a `RawMessage` or a dataclass, and returns one command or `None`.
+            id: Takes the same, and returns an id that is unique in this queue. Or `NO_ID`. By
+                default, the id consists of the exchange, the routing key, the type and the
+                `message_id`. That does not do for a sender that reuses its ids.
+
+        Returns:
+            An entry for `SUBSCRIPTIONS`.
+
+        Raises:
+            DefinitionError: An argument is invalid, or the dataclass has no JSON form.
+
+        Example:
+            ```python
+            SUBSCRIPTIONS = (Subscription.of_queue("wallet.bookings", translate),)
+            ```
+        """
+        _check_amqp_name(queue, "queue")
+        entry = cls.__new__(cls)
+        entry._set_function(function, id, f"subscription to the queue {queue!r}")
+        vars(entry).update(exchange="", name=None, version=None, key=None, queue=queue)
+        return entry
+
+    def _set_function(self, function: object, id: object, description: str) -> None:
+        """Check and store the two functions, and derive the reader of their argument."""
+        subject = f"The {description}"
+        if id is not None and id is not NO_ID:
             _check_takes_event(id, f"The `id` of the {description}")
         _check_takes_event(function, f"The function of the {description}")
         event_class = _event_class_of(function, subject)
         try:
-            reader = ForeignEventReader(event_class)
+            reader = ForeignEventReader(_NoFields if event_class is RawMessage else event_class)
         except (TypeError, DefinitionError) as error:
             raise DefinitionError(f"{subject} cannot read its event: {error}") from error
-
-        vars(self).update(  # the instance is frozen
-            exchange=exchange,
-            name=name,
-            function=function,
-            version=version,
-            id=id,
-            key=key,
-            event_class=event_class,
-            _reader=reader,
-        )
+        vars(self).update(function=function, id=id, event_class=event_class, _reader=reader)
 
     @property
     def schema(self) -> ForeignObjectSchema:
@@ -167,12 +242,19 @@ class Subscription:
 
     @property
     def label(self) -> str:
-        """The name in metrics and reports, which is `(any)` for `None`."""
-        return self.name or "(any)"
+        """The name in metrics and reports: that of the queue or of the event, or else `(any)`."""
+        return self.queue or self.name or "(any)"
+
+    @property
+    def is_raw(self) -> bool:
+        """Whether the function takes a `RawMessage`."""
+        return self.event_class is RawMessage
 
     @property
     def bindings(self) -> list[Binding]:
         """The bindings by which its events reach the queue."""
+        if self.queue:
+            return []
         key = self.name if self.key is None else self.key
         keys = _KEYS_OF_ALL_EVENTS if key is None else (key,)
         return [Binding(self.exchange, each) for each in keys]
@@ -234,6 +316,8 @@ class Subscription:
         Raises:
             Undecodable: The body is not a JSON object, or a field is missing or invalid.
         """
+        if self.is_raw:
+            return RawMessage(**vars(envelope or Envelope()) | {"body": body})
         return self._reader.read(body, envelope)
 
 
@@ -258,24 +342,29 @@ def _event_class_of(function: object, subject: str) -> type[Any]:
         parameter_name = "" if parameter is None else f" {parameter.name!r}"
         raise DefinitionError(
             f"{subject} does not say which fields it reads. Annotate the parameter{parameter_name}"
-            " of its function with a dataclass."
+            " of its function with a dataclass, or with `RawMessage`."
         )
     return event_class
 
 
 def check_subscriptions(entries: Sequence[object]) -> None:
     """Raise `SettingsError` unless all entries are subscriptions to different events."""
-    seen: set[tuple[str, str | None, int | None]] = set()
+    seen: set[tuple[object, ...]] = set()
     for entry in entries:
         if not isinstance(entry, Subscription):
             raise SettingsError(f"SUBSCRIPTIONS lists {entry!r}, which is not a `Subscription`.")
-        event = (entry.exchange, entry.name, entry.version)
+        event = (entry.queue, entry.exchange, entry.name, entry.version)
         if event in seen:
             raise SettingsError(_describe_second_entry(entry))
         seen.add(event)
 
 
 def _describe_second_entry(entry: Subscription) -> str:
+    if entry.queue:
+        return (
+            f"SUBSCRIPTIONS has two entries for the queue {entry.queue!r}. Let one function take a"
+            " `RawMessage`, and tell the kinds of messages apart."
+        )
     if entry.name is None:
         return (
             f"SUBSCRIPTIONS has two entries with the name None for {entry.exchange!r}, but only one"
@@ -292,6 +381,8 @@ def versions_by_event(subscriptions: Sequence[Subscription]) -> dict[tuple[str, 
     """Return the version numbers that are read, in ascending order, by exchange and label."""
     versions: dict[tuple[str, str], list[int]] = {}
     for each in subscriptions:
+        if each.queue:
+            continue
         numbers = versions.setdefault((each.exchange, each.label), [])
         if each.version is not None:
             insort(numbers, each.version)
@@ -308,8 +399,39 @@ def describe_subscribed(subscriptions: Sequence[Subscription], exchange: str) ->
     return ", ".join(sorted(descriptions))
 
 
-def check_subscription_queue_name(settings: Settings) -> None:
-    """Raise `SettingsError` if the queue of subscriptions cannot have its name."""
+def check_subscription_settings(entries: Sequence[Subscription], settings: Settings) -> None:
+    """Raise `SettingsError` if a subscription cannot work with these settings."""
+    if any(entry.bindings for entry in entries):
+        _check_subscription_queue_name(settings)
+    for entry in entries:
+        if entry.queue:
+            _check_foreign_queue(entry.queue, settings)
+        if entry.id is NO_ID and settings.shard_keys:
+            raise SettingsError(f"The subscription to {entry.label!r} has NO_ID. {NO_ID_ON_SHARDS}")
+
+
+def _check_foreign_queue(queue: str, settings: Settings) -> None:
+    subject = f"SUBSCRIPTIONS reads the queue {queue!r}"
+    events = subscription_queue_declaration(settings.component_name)
+    tokens = (*consumer_lock_queue_names(settings), subscription_token_name(events))
+    if queue in (settings.command_queue, dead_letter_queue_name(settings), events.name, *tokens):
+        raise SettingsError(
+            f"{subject}, which this component declares for itself. Choose another COMPONENT_NAME"
+            " or COMMAND_QUEUE."
+        )
+    if settings.shard_keys:
+        raise SettingsError(
+            f"{subject}. A shard cannot do that: it would take the messages of the other shards."
+            " Subscribe to the exchange instead."
+        )
+    if not settings.keeps_order:
+        raise SettingsError(
+            f"{subject}, which only one consumer can do at a time. Remove"
+            " SINGLE_ACTIVE_CONSUMER=false."
+        )
+
+
+def _check_subscription_queue_name(settings: Settings) -> None:
     queue = subscription_queue_declaration(settings.component_name).name
     if exceeds_amqp_name_limit(queue):
         raise SettingsError(

@@ -14,7 +14,7 @@ from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
 from worker.operations.decoding import decode_correction
-from worker.operations.foreign_events import stored_foreign_event
+from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import read_schema_version
@@ -32,7 +32,7 @@ def with_corrected_body(
 
     The corrected command keeps its type, its headers, `reply_to` and `correlation_id`. If it had no
     `correlation_id`, the id of the old command is used. For a subscribed event, the body is the
-    event's JSON.
+    event's JSON, or any bytes if its function takes a `RawMessage`.
 
     A corrected task has a new id too, so a system that takes the `command_id` as an idempotency key
     may do the work again.
@@ -79,6 +79,17 @@ def with_corrected_body(
     return new_letter, decoded
 
 
+def is_editable(component: Component, letter: DeadLetterView) -> bool:
+    """Tell whether a body may be corrected as text. That could damage a raw one that is no JSON."""
+    if not is_read_raw(component, letter):
+        return True
+    try:
+        rewrite_json(letter.body.decode())
+    except (ValueError, RecursionError):
+        return False
+    return True
+
+
 def _new_id_for(letter: DeadLetterView, shard_keys: frozenset[str]) -> UUID:
     """Return a random id of the letter's shard: the id can be the key of an application service."""
     new_id = uuid4()
@@ -90,7 +101,9 @@ def _with_corrected_event(
     component: Component, letter: DeadLetterView, body: bytes
 ) -> tuple[DeadLetterView, DecodedMessage]:
     """Translate the corrected body of an event. Its id stays, so that it takes effect once."""
-    properties = _properties_for_new_body(letter)
+    # A function that takes the raw message may go by its content type and encoding.
+    is_raw = is_read_raw(component, letter)
+    properties = letter.properties if is_raw else _properties_for_new_body(letter)
     new_letter = replace(letter, body=body, body_bytes=len(body), properties=properties)
     decoded = decode_correction(component, new_letter)
     assert decoded is not None

@@ -23,6 +23,7 @@ from worker.processing.decoding import (
     inspect_message,
 )
 from worker.processing.headers import read_schema_version
+from worker.processing.translation import EventTranslator
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 
@@ -104,6 +105,8 @@ def _read_for_replay(
                 " publisher repeat it, and purge this dead letter; or replay it with a corrected"
                 " body."
             )
+        if letter.kind == FAILURE_KIND_CRASH:
+            _require_harmless_translation(component, event)
         return translate_for_replay(component, event)
     if not letter.is_whole:
         raise NotReplayable(
@@ -124,6 +127,11 @@ def _read_for_replay(
     if decoded.command_id is None:
         raise NotReplayable("It has no valid command_id.")
     return decoded
+
+
+def _require_harmless_translation(component: Component, event: ReceivedMessage) -> None:
+    if find_crashing_messages([event], EventTranslator(component).decode, noop_heartbeat):
+        raise NotReplayable("Translating its event still crashes or hangs the process.")
 
 
 def _check_sender_is_allowed(

@@ -20,7 +20,7 @@ from worker.definition.task_handler import derive_task_schemas
 from worker.operations.report_items import describe_waiting_command
 from worker.processing.headers import read_schema_version
 from worker.processing.incoming import CORRELATION_ID_HEADER, DATABASE_SENDER
-from worker.processing.translation import Matcher, choose_version
+from worker.processing.translation import find_subscription
 
 _outline_of = cache(outline_of_schema)
 
@@ -56,9 +56,9 @@ def _find_outline(
     origin = decode_origin(headers)
     retry_headers = RetryHeaders(headers)
     if retry_headers.is_foreign_event and isinstance(origin, FromEvent):
-        matcher = Matcher(component.definition.subscriptions, origin.exchange)
+        subscriptions = component.definition.subscriptions
         published_type = str(retry_headers.published_type(type_))
-        subscription = choose_version(matcher.find(published_type, origin.routing_key), headers)
+        subscription = find_subscription(subscriptions, origin, published_type, headers)
         return _outline_of(subscription.schema) if subscription else {}
     version = read_schema_version(headers)
     # Only the codec knows the types of give-up tasks.

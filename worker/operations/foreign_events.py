@@ -1,5 +1,6 @@
 """Translate the dead letter of a foreign event again, and decide whether it is a duplicate."""
 
+from dataclasses import asdict
 from hashlib import sha256
 
 from persistence.dead_letters.store import DeadLetterView
@@ -14,7 +15,7 @@ from worker.amqp.foreign_events import published_type
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
-from worker.processing.translation import EventFate, EventTranslator
+from worker.processing.translation import EventFate, EventTranslator, find_subscription
 from worker.runtime.exceptions import NotReplayable
 
 NO_COMMAND_REASON = (
@@ -32,7 +33,7 @@ _COMMAND_STATE_TEXT_BY_INBOX_STATUS: dict[str, str] = {
 
 
 def event_origin_fields(message: ReceivedMessage) -> dict[str, str | None]:
-    """Return `exchange` and `routing_key` of a stored event or of its command; else two Nones.
+    """Return where a stored event comes from, or the event of a command; else only Nones.
 
     Every user of the console can see these.
 
@@ -40,13 +41,14 @@ def event_origin_fields(message: ReceivedMessage) -> dict[str, str | None]:
         exchange (string or null): For a foreign event or its command, where the event was
             published.
         routing_key (string or null): Its routing key there.
+        queue (string or null): The foreign queue that has delivered it, if any.
     """
     origin = message.origin
     # An edited export can have only some of the headers.
     is_complete = encode_headers(origin=origin).items() <= message.headers.items()
     if isinstance(origin, FromEvent) and is_complete:
-        return {"exchange": origin.exchange, "routing_key": origin.routing_key}
-    return {"exchange": None, "routing_key": None}
+        return asdict(origin)
+    return dict.fromkeys(("exchange", "routing_key", "queue"))
 
 
 def stored_foreign_event(stored: StoredCommand | DeadLetterView) -> ReceivedMessage | None:
@@ -54,6 +56,16 @@ def stored_foreign_event(stored: StoredCommand | DeadLetterView) -> ReceivedMess
     message = message_from_stored_command(StoredCommand(stored.body, stored.properties))
     has_exchange = event_origin_fields(message)["exchange"] is not None
     return message if has_exchange and message.is_foreign_event else None
+
+
+def is_read_raw(component: Component, letter: DeadLetterView) -> bool:
+    """Tell whether a dead letter holds an event whose function takes a `RawMessage`."""
+    event = stored_foreign_event(letter)
+    if event is None or not isinstance(event.origin, FromEvent):
+        return False
+    subscriptions = component.definition.subscriptions
+    entry = find_subscription(subscriptions, event.origin, published_type(event), event.headers)
+    return entry is not None and entry.is_raw
 
 
 def translate_for_replay(component: Component, event: ReceivedMessage) -> DecodedMessage:

@@ -226,13 +226,16 @@ class Republication(AbstractContextManager["Republication"]):
             ids = read_outbox_id_range(self._reader, self._component_name, kind)
 
 
-def require_subscriber_queue(settings: Settings, queue: str) -> None:
+def require_subscriber_queue(component: Component, queue: str) -> None:
     """Check that events may be sent to a queue. The relay would drop them if it were missing.
 
     Raises:
-        InvalidInput: The queue does not exist, or is one of this component.
+        InvalidInput: The queue does not exist, or this component reads it.
         BrokerUnavailable: The broker cannot be asked.
     """
+    settings = component.settings
+    if queue in component.definition.foreign_queues:
+        raise InvalidInput(f"This component reads the queue {queue!r}. Name that of a subscriber.")
     subscriptions = subscription_queue_declaration(settings.component_name).name
     if queue in (settings.command_queue, dead_letter_queue_name(settings), subscriptions):
         raise InvalidInput(f"{queue!r} is a queue of this component. Name that of a subscriber.")

@@ -51,9 +51,10 @@ class DecodedMessage(NamedTuple):
         error: An `Undecodable` if it is not, an exception that the project's classes raised, or
             `NotDecoded`.
         delivery_tag: The delivery tag, if it came from a queue.
-        is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
+        is_suspected_poison: It has returned to its queue so often that it may crash its consumer.
         row: Its row, if it came from the table of waiting commands.
         incoming: Its row, if an application has sent it in a transaction.
+        has_random_id: It is a foreign event with `NO_ID`, so a repeat would not be recognized.
     """
 
     message: ReceivedMessage
@@ -65,6 +66,7 @@ class DecodedMessage(NamedTuple):
     is_suspected_poison: bool = False
     row: WaitingCommand | None = None
     incoming: IncomingRow | None = None
+    has_random_id: bool = False
 
     @property
     def is_event(self) -> bool:

@@ -13,6 +13,7 @@ from persistence.dead_letters.store import DeadLetter
 from persistence.engine.errors import CommandRefused, PersistenceError
 from persistence.fingerprint import innermost_project_frame
 from persistence.processes.reports import HandlerTimeouts
+from persistence.waiting.kinds import FromEvent
 from schemas.errors import Undecodable
 from worker.amqp.wire import to_storable_text
 from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
@@ -149,10 +150,17 @@ def build_dead_letter(
         errors=dict(errors or {}),
         attempts=list(attempts),
         traceback=None if error is None else masked_traceback(error),
-        is_too_large=isinstance(item.error, Undecodable)
-        and item.error.kind == FAILURE_KIND_TOO_LARGE,
+        is_too_large=_loses_end_of_body(item),
         body_bytes=item.incoming.body_bytes if item.incoming else None,
     )
+
+
+def _loses_end_of_body(item: DecodedMessage) -> bool:
+    """Tell whether a body is too large to keep. Nobody would resend that of a foreign queue."""
+    origin = item.message.origin
+    if isinstance(origin, FromEvent) and origin.queue:
+        return False
+    return isinstance(item.error, Undecodable) and item.error.kind == FAILURE_KIND_TOO_LARGE
 
 
 def build_timeout_dead_letter(item: DecodedMessage, timeouts: HandlerTimeouts) -> DeadLetter:

@@ -375,8 +375,11 @@ class Recorder:
         settings = self._settings
         if queue in (settings.command_queue, dead_letter_queue_name(settings)):
             return True
-        if not self._component.definition.subscriptions:
+        definition = self._component.definition
+        if not definition.subscriptions:
             return False
+        if queue in definition.foreign_queues:
+            return True
         return queue == subscription_queue_declaration(settings.component_name).name
 
     def _reply(self, item: DecodedMessage, outcome: OutgoingMessage) -> None:

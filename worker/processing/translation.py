@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import StrEnum
 from hashlib import sha256
 from typing import Any
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
@@ -20,10 +20,10 @@ from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.bindings import fits_topic_pattern
-from worker.amqp.foreign_events import envelope_of, published_type, with_type
+from worker.amqp.foreign_events import envelope_of, published_type, raw_message_of, with_type
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
-from worker.definition.subscription import Subscription
+from worker.definition.subscription import NO_ID, NO_ID_ON_SHARDS, Subscription
 from worker.processing import ownership
 from worker.processing.decoding import (
     FAILURE_KIND_CRASH,
@@ -37,6 +37,10 @@ from worker.processing.headers import describe_unsupported_content_type, read_sc
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
+
+_USE_NO_ID = (
+    "If there is no id, use `NO_ID`. Never use a hash of the body: equal messages would be dropped."
+)
 
 _ReadEvent = Callable[[ReceivedMessage, Subscription], DecodedMessage]
 
@@ -53,14 +57,15 @@ class EventFate(StrEnum):
 
 
 class EventTranslator:
-    """Decodes the messages of the queue of subscriptions. Errors are returned, never raised.
+    """Decodes the messages that subscriptions read. Errors are returned, never raised.
 
     Args:
         component: The component whose subscriptions are used.
         on_unmatched: Is called with each event of a subscribed exchange that matches no name.
 
     Attributes:
-        counts: The number of events by exchange, subscribed name and fate.
+        counts: The number of events by exchange, subscribed name and fate. Those of a foreign queue
+            have no exchange there, and the queue as name.
     """
 
     def __init__(
@@ -74,7 +79,8 @@ class EventTranslator:
         self._component = component
         self._types_of_other_shards = ownership.event_types_of_other_shards(component)
         self._encoder = FollowUpEncoder(component)
-        exchanges = {each.exchange for each in subscriptions}
+        self._by_queue = {each.queue: each for each in subscriptions if each.queue}
+        exchanges = {each.exchange for each in subscriptions if not each.queue}
         self._matchers = {exchange: Matcher(subscriptions, exchange) for exchange in exchanges}
         self._on_unmatched = on_unmatched
         self.counts = Counter[tuple[str, str, str]]()
@@ -97,11 +103,11 @@ class EventTranslator:
         """Find the subscription of an event, call `read` if there is one, and count the event."""
         origin = message.origin
         assert isinstance(origin, FromEvent)
+        if origin.queue is not None:
+            return self._read_from_queue(message, origin.queue, read)
         exchange = origin.exchange
         if exchange not in self._matchers:
-            self.counts[OTHER_EVENTS_LABEL, OTHER_EVENTS_LABEL, EventFate.FAILED] += 1
-            reason = f"It came from the exchange {exchange!r}, which no subscription names."
-            return _failed_event(message, None, Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason))
+            return self._refuse_source(message, f"the exchange {exchange!r}")
 
         type_ = published_type(message)
         matcher = self._matchers[exchange]
@@ -121,6 +127,21 @@ class EventTranslator:
         fate = self._fate_of(item)
         self.counts[exchange, subscription.label, fate] += 1
         return _ignored_event(message) if fate is EventFate.OTHER_SHARD else item
+
+    def _read_from_queue(
+        self, message: ReceivedMessage, queue: str, read: _ReadEvent
+    ) -> DecodedMessage:
+        subscription = self._by_queue.get(queue)
+        if subscription is None:
+            return self._refuse_source(message, f"the queue {queue!r}")
+        item = read(message, subscription)
+        self.counts[subscription.exchange, subscription.label, self._fate_of(item)] += 1
+        return item
+
+    def _refuse_source(self, message: ReceivedMessage, source: str) -> DecodedMessage:
+        self.counts[OTHER_EVENTS_LABEL, OTHER_EVENTS_LABEL, EventFate.FAILED] += 1
+        reason = f"It came from {source}, which no subscription names."
+        return _failed_event(message, None, Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason))
 
     def _is_own(self, exchange: str, event: ReceivedMessage) -> bool:
         """Tell whether this component has published an event, or another of its shards."""
@@ -144,10 +165,12 @@ class EventTranslator:
         command_id = _id_without_reading(message, subscription)
         try:
             event = self._read(message, subscription)
-            if subscription.id is not None:
-                command_id = _derive_id(subscription, subscription.id(event))
+            event_id: object = subscription.id
+            if callable(subscription.id):
+                event_id = subscription.id(event)
+                command_id = _derive_id(subscription, event_id)
             if command_id is None:
-                raise Undecodable("invalid", _missing_id_reason(subscription))
+                self._require_declared_lack_of_id(subscription, event_id)
             command = subscription.function(event)
             if command is None:
                 return _ignored_event(message)
@@ -156,6 +179,9 @@ class EventTranslator:
                 [command],
                 call_again=lambda: [subscription.function(self._read(message, subscription))],
             )
+            if command_id is None:
+                item = self._encode_command(command, derive_command_id(uuid4()), message)
+                return item._replace(has_random_id=True)
             return self._encode_command(command, command_id, message)
         except Undecodable as fault:
             fault.__cause__ = fault.__context__ = fault.__traceback__ = None  # frees the message
@@ -165,10 +191,18 @@ class EventTranslator:
             reason = f"The event cannot be translated: {description}"
             return _failed_event(message, command_id, Undecodable("failed", reason, bug=error))
 
+    def _require_declared_lack_of_id(self, subscription: Subscription, event_id: object) -> None:
+        if event_id is not NO_ID:
+            raise Undecodable("invalid", _missing_id_reason(subscription))
+        if self._component.settings.shard_keys:
+            raise Undecodable("invalid", f"The function `id` has returned NO_ID. {NO_ID_ON_SHARDS}")
+
     def _read(self, message: ReceivedMessage, subscription: Subscription) -> object:
         if len(message.body) > self._max_bytes:
             reason = f"The body has {len(message.body)} bytes, more than {self._max_bytes}."
             raise Undecodable(FAILURE_KIND_TOO_LARGE, reason)
+        if subscription.is_raw:
+            return raw_message_of(message)
         if problem := describe_unsupported_content_type(message):
             raise Undecodable("malformed", problem)
         envelope = envelope_of(message) if subscription.envelope_fields else None
@@ -197,24 +231,34 @@ def _describe_crashing_event(
 
 def _id_without_reading(message: ReceivedMessage, subscription: Subscription) -> CommandID | None:
     """Return the id of an event's command, if it is derived from the `message_id`."""
-    return _derive_id(subscription, message.message_id) if subscription.id is None else None
+    if subscription.id is not None or not message.message_id:
+        return None
+    origin = message.origin
+    assert isinstance(origin, FromEvent)
+    if origin.queue is None:
+        return _derive_id(subscription, message.message_id)
+    # The senders to one queue may number their messages each on its own.
+    sender = (origin.exchange, origin.routing_key, message.type or "")
+    return CommandID(derive_command_id("queue", origin.queue, *sender, message.message_id))
 
 
 def _derive_id(subscription: Subscription, event_id: object) -> CommandID | None:
     """Return the id of an event's command; None if the event has no id."""
-    if event_id is None or event_id == "":
+    if event_id is None or event_id is NO_ID or event_id == "":
         return None
+    if subscription.queue:
+        return CommandID(derive_command_id("queue", subscription.queue, event_id))
     name = subscription.name or ""
     return CommandID(derive_command_id("event", subscription.exchange, name, event_id))
 
 
 def _missing_id_reason(subscription: Subscription) -> str:
     if subscription.id is not None:
-        return "The subscription's function `id` has returned no id for this event."
+        return f"The subscription's function `id` has returned no id for this event. {_USE_NO_ID}"
     return (
         "The event has no message_id, so a repeat could not be recognized. Give the subscription"
         " a function that returns the id, such as `id=lambda event: event.id`. A field of the"
-        " type `Envelope` has the headers."
+        f" type `Envelope` has the headers. {_USE_NO_ID}"
     )
 
 
@@ -231,11 +275,26 @@ def _failed_event(
 # Finding the subscription of an event
 
 
+def find_subscription(
+    subscriptions: Sequence[Subscription],
+    origin: FromEvent,
+    type_: str | None,
+    headers: Mapping[str, Any],
+) -> Subscription | None:
+    """Return the subscription for a stored event, given its published type and its headers."""
+    if origin.queue is not None:
+        return next((each for each in subscriptions if each.queue == origin.queue), None)
+    entries = Matcher(subscriptions, origin.exchange).find(type_, origin.routing_key)
+    return choose_version(entries, headers)
+
+
 class Matcher:
     """Chooses among the subscriptions to one exchange, which are given in their listed order."""
 
     def __init__(self, subscriptions: Iterable[Subscription], exchange: str) -> None:
-        self._entries = [each for each in subscriptions if each.exchange == exchange]
+        self._entries = [
+            each for each in subscriptions if each.exchange == exchange and not each.queue
+        ]
         self._by_name: dict[str | None, list[Subscription]] = {}
         for entry in self._entries:
             self._by_name.setdefault(entry.name, []).append(entry)

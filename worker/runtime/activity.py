@@ -61,8 +61,20 @@ class Activity:
     # The start and the end of each period in which commands waited for a lock, in monotonic time.
     lock_wait_periods: tuple[tuple[float, float], ...] = ()
     crash_counts: CommandCrashCounts = field(default_factory=CommandCrashCounts)
+    _is_report_requested: bool = False
     _build_subscription_report: Callable[[], SubscriptionReport] | None = None
     _build_task_reports: Callable[[], AttemptReports] = dict
+
+    def request_report(self) -> None:
+        """Have the status of the process stored soon, and not only at the next interval."""
+        self._is_report_requested = True
+
+    def take_report_request(self) -> bool:
+        """Tell whether a report was requested since the last call. Build it afterwards."""
+        if not self._is_report_requested:
+            return False
+        self._is_report_requested = False
+        return True
 
     def report_subscriptions_with(self, build_report: Callable[[], SubscriptionReport]) -> None:
         """Register the function that describes a consumer's subscriptions."""

@@ -96,7 +96,8 @@ class Presence(Thread):
             states = self._read_states()
             has_changed = states.keys() != self._state_start_times.keys()
             self._update_state_history(states)
-            if has_changed or monotonic() >= next_report_at:
+            is_requested = self._activity.take_report_request()
+            if has_changed or is_requested or monotonic() >= next_report_at:
                 next_report_at = (
                     monotonic() + STATUS_INTERVAL_SECONDS - PROCESS_STATE_POLL_SECONDS / 2
                 )

@@ -15,6 +15,7 @@ from persistence.stored_messages import StoredCommand
 from schemas.envelope import Envelope
 from schemas.errors import Undecodable
 from schemas.fields.parts import declared_json_names
+from schemas.raw_message import RawMessage
 from worker.amqp.bindings import has_wildcard
 from worker.amqp.foreign_events import as_foreign_event
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_from_stored_command
@@ -45,12 +46,13 @@ class ForeignEventSource:
     ) -> DecodedMessage:
         """Translate a new event. The arguments and errors are those of `World.deliver`."""
         content = _content_of(event, body)
-        given = envelope or _envelope_in(content)
+        given = _envelope_of(content, envelope)
         wanted = _wanted_attributes(event, content, exchange or given.exchange or None, version)
         subscription = _find_subscription(self._subscriptions, wanted)
         completed = _complete_envelope(given, subscription, message_id)
-        message = _build_message(_encode_body(content), completed)
-        self._check_matches(subscription, message.type, completed.routing_key)
+        message = _build_message(_encode_body(content), completed, subscription.queue)
+        if not subscription.queue:
+            self._check_matches(subscription, message.type, completed.routing_key)
         self._last_message = message
         return self._translator.decode(self._last_message)
 
@@ -92,7 +94,7 @@ def to_json(value: object) -> str:
 def _content_of(event: object, body: object) -> object:
     if _is_dataclass_instance(event) and body is None:
         return event
-    is_body = isinstance(body, Mapping | str | bytes) or _is_dataclass_instance(body)
+    is_body = isinstance(body, Mapping | list | str | bytes) or _is_dataclass_instance(body)
     if isinstance(event, str | None) and is_body:
         return body
     raise TypeError(
@@ -101,8 +103,12 @@ def _content_of(event: object, body: object) -> object:
     )
 
 
-def _envelope_in(content: Any) -> Envelope:
-    """Return the envelope that an instance of an event's class holds, or an empty one."""
+def _envelope_of(content: Any, given: Envelope | None) -> Envelope:
+    """Return the given envelope, or else the one that the content holds, or an empty one."""
+    if isinstance(content, RawMessage):
+        return replace(content, **vars(given)) if given else content
+    if given:
+        return given
     attributes = fields(content) if _is_dataclass_instance(content) else ()
     values = (getattr(content, attribute.name) for attribute in attributes)
     return next((value for value in values if isinstance(value, Envelope)), Envelope())
@@ -111,29 +117,33 @@ def _envelope_in(content: Any) -> Envelope:
 def _complete_envelope(
     given: Envelope, subscription: Subscription, message_id: str | None
 ) -> Envelope:
-    """Add the subscription's exchange, name and version, and a new id, if a test gave none."""
+    """Add the subscription's exchange, name and version, and a new id, if a test gave none.
+
+    A `RawMessage` gets no id, so that a test fails as production would without one.
+    """
     if given.type is None and not given.routing_key:
         key = subscription.key
         if key is None or has_wildcard(key):
             key = subscription.name
         given = replace(given, type=subscription.name, routing_key=key or "")
-    ids = (message_id, given.message_id, uuid4())
+    new_id = None if isinstance(given, RawMessage) else uuid4()
+    ids = (message_id, given.message_id, new_id)
     is_default_version = subscription.version in (1, None)
     headers = {} if is_default_version else {SCHEMA_VERSION_HEADER: subscription.version}
     return replace(
         given,
-        exchange=subscription.exchange,
-        message_id=str(next(each for each in ids if each is not None)),
+        exchange=given.exchange if subscription.queue else subscription.exchange,
+        message_id=next((str(each) for each in ids if each is not None), None),
         headers={**headers, **given.headers},
     )
 
 
-def _build_message(body: bytes, envelope: Envelope) -> ReceivedMessage:
+def _build_message(body: bytes, envelope: Envelope, queue: str | None) -> ReceivedMessage:
     if not isinstance(envelope.timestamp, int | None):
         raise TypeError("The `timestamp` of an envelope is an integer, as in seconds since 1970.")
     message = message_from_stored_command(StoredCommand(body, vars(envelope)))
     message = message._replace(headers=dict(envelope.headers), timestamp=envelope.timestamp)
-    return as_foreign_event(message, envelope.exchange, envelope.routing_key)
+    return as_foreign_event(message, envelope.exchange, envelope.routing_key, queue)
 
 
 def _wanted_attributes(
@@ -141,6 +151,8 @@ def _wanted_attributes(
 ) -> dict[str, object]:
     """Return the attributes of the subscription that the arguments of `deliver` ask for."""
     event_class = type(content) if _is_dataclass_instance(content) else None
+    if event_class is RawMessage and event is not content:  # It is a message for any function.
+        event_class = None
     attributes = {"event_class": event_class, "exchange": exchange, "version": version}
     name = {} if _is_dataclass_instance(event) else {"name": event}
     return name | {key: value for key, value in attributes.items() if value is not None}
@@ -153,7 +165,7 @@ def _find_subscription(
     matches = [
         subscription
         for subscription in subscriptions
-        if all(getattr(subscription, key) == value for key, value in wanted.items())
+        if all(_has(subscription, key, value) for key, value in wanted.items())
     ]
     if len(matches) == 1:
         return matches[0]
@@ -168,13 +180,24 @@ def _find_subscription(
     )
 
 
+def _has(subscription: Subscription, attribute: str, value: object) -> bool:
+    """Tell whether an attribute fits. A queue goes by its name, and has events of any exchange."""
+    if subscription.queue and attribute == "name":
+        return subscription.queue == value
+    if subscription.queue and attribute == "exchange":
+        return True
+    return bool(getattr(subscription, attribute) == value)
+
+
 def _describe(subscriptions: Sequence[Subscription]) -> str:
-    descriptions = (
-        f"{each.name!r} from {each.exchange!r} (version {each.version},"
-        f" read as {each.event_class.__qualname__})"
-        for each in subscriptions
-    )
-    return ", ".join(descriptions) or "none"
+    return ", ".join(map(_describe_one, subscriptions)) or "none"
+
+
+def _describe_one(entry: Subscription) -> str:
+    read_as = f"read as {entry.event_class.__qualname__}"
+    if entry.queue:
+        return f"the queue {entry.queue!r} ({read_as})"
+    return f"{entry.name!r} from {entry.exchange!r} (version {entry.version}, {read_as})"
 
 
 def _is_dataclass_instance(value: object) -> bool:
@@ -182,6 +205,8 @@ def _is_dataclass_instance(value: object) -> bool:
 
 
 def _encode_body(content: object) -> bytes:
+    if isinstance(content, RawMessage):
+        content = content.body
     if isinstance(content, bytes):
         return content
     text = content if isinstance(content, str) else to_json(content)

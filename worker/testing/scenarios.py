@@ -230,9 +230,12 @@ class World(TimedScenario):
 
         Args:
             event: An instance of the dataclass that a subscription takes, or the entry's name,
-                which may be None. An instance is written as JSON, and read back.
-            body: After a name: the JSON as a dict, text or bytes, or an instance of the dataclass.
-            message_id: The id of the event, unless the subscription has `id`. By default a new one.
+                which may be None, or the name of a foreign queue. An instance is written as JSON,
+                and read back.
+            body: After a name: the JSON as a dict, list, text or bytes, an instance of the
+                dataclass, or a `RawMessage`.
+            message_id: The id of the event, unless the subscription has `id`. By default a new one,
+                but a `RawMessage` has only its own.
             exchange: Chooses among subscriptions that differ in their exchange.
             version: Chooses among subscriptions that differ in their version.
             envelope: The routing key, properties and headers. By default those in the instance.
@@ -364,7 +367,7 @@ class World(TimedScenario):
                 fails by returning a false value other than None, such as 0 or an empty list.
             commands: Each arrives once, at any point. A public one may be rejected.
             events: Foreign events, likewise. Each is an instance of a subscription's dataclass, or
-                a tuple of a name and a body.
+                a tuple of a name and a body, such as that of a foreign queue and a `RawMessage`.
             results: For each class of task, a function that takes the task and lists its possible
                 results. Each is a value that its method could return, `GIVE_UP`, or a `Causes`.
                 None in place of the function stands for a task without a result.

@@ -113,9 +113,12 @@ class Wire(TimedScenario):
         translated becomes a dead letter, and then its error is raised.
 
         Args:
-            event: An instance of the dataclass that a subscription takes, or the entry's name.
-            body: After a name: the JSON as a dict, text or bytes, or an instance of the dataclass.
-            message_id: The id of the event, unless the subscription has `id`. By default a new one.
+            event: An instance of the dataclass that a subscription takes, or the entry's name, or
+                the name of a foreign queue.
+            body: After a name: the JSON as a dict, list, text or bytes, an instance of the
+                dataclass, or a `RawMessage`.
+            message_id: The id of the event, unless the subscription has `id`. By default a new one,
+                but a `RawMessage` has only its own.
             exchange: Chooses among subscriptions that differ in their exchange.
             version: Chooses among subscriptions that differ in their version.
             envelope: The routing key, properties and headers. By default those in the instance.

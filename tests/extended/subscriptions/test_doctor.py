@@ -21,7 +21,7 @@ from tests.support.doctor import with_code
 from tests.support.processes import SIGN
 from worker import Subscription
 from worker.amqp.bindings import Binding
-from worker.amqp.declarations import subscription_queue_declaration
+from worker.amqp.declarations import ForeignSources, subscription_queue_declaration
 from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor.subscription_status import (
     ForeignExchangeStatus,
@@ -145,7 +145,7 @@ def test_the_report_of_the_consumer_completes_the_view_of_another_user(
     consumer = ProcessStatus(**reported, began_at=now, seen_at=now, hung_command=None, silent=1)
     status = SubscriptionStatus(QUEUE, [BINDING], [ForeignExchangeStatus("carrier", **seen)])
 
-    _, finding = check_subscriptions(status, [consumer], settings())
+    _, finding = check_subscriptions(status, [consumer], settings(), ForeignSources([BINDING]))
 
     assert (finding.state, finding.code) == (state, code)
     assert words in finding.sentence
@@ -165,6 +165,6 @@ def test_the_report_is_read_as_it_was_stored(migrated_sqlite_url):
 
 def test_a_foreign_exchange_name_cannot_put_code_into_a_remedy():
     status = SubscriptionStatus(QUEUE, [], [], stale_exchanges=["a`b`c"])
-    findings = check_subscriptions(status, [], settings())
+    findings = check_subscriptions(status, [], settings(), ForeignSources())
     (finding,) = with_code(findings, "stale-binding", "a`b`c")
     assert r"'a\x60b\x60c'" in finding.remedy

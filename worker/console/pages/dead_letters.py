@@ -16,6 +16,7 @@ from worker.console.pages.filters import parse_dead_letter_filter, parse_dead_le
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.aggregate_lookup import aggregate_of_dead_letter
+from worker.operations.correcting import is_editable
 from worker.operations.letters import (
     MAX_LETTERS_SAMPLED_PER_CAUSE,
     find_letter,
@@ -93,7 +94,12 @@ def show_dead_letter(request: ConsoleRequest) -> Response:
     if is_task_letter(state.component, letter):
         task_notices = {"replay": REPLAYED_TASK_NOTICE, "correct": CORRECTED_TASK_WARNING}
     return request.render(
-        "letter.html", data, aggregate=aggregate, task_notices=task_notices, **neighbours
+        "letter.html",
+        data,
+        aggregate=aggregate,
+        is_editable=is_editable(state.component, letter),
+        task_notices=task_notices,
+        **neighbours,
     )
 
 

@@ -1,10 +1,9 @@
 """Checks of the RabbitMQ server: login, version and feature flags."""
 
-from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Any
 
-from worker.amqp.bindings import Binding
+from worker.amqp.declarations import NO_FOREIGN_SOURCES, ForeignSources
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_NOT_FOUND
 from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
@@ -40,10 +39,10 @@ _REMEDY_BY_CONNECTION_ERROR = {
 
 
 def explain_broker_error(
-    settings: Settings, error: BrokerUnavailable, bindings: Sequence[Binding] = ()
+    settings: Settings, error: BrokerUnavailable, sources: ForeignSources = NO_FOREIGN_SOURCES
 ) -> CheckFinding:
     """Return the `doctor` check result, with a remedy, for a failed connection to RabbitMQ."""
-    remedy = _advise_on_connection_error(settings, error, bindings)
+    remedy = _advise_on_connection_error(settings, error, sources)
     return BROKER_CHECK_SUBJECT.wrong(
         "broker-unavailable",
         "Cannot connect to RabbitMQ. Commands cannot be received, and events cannot be published."
@@ -63,10 +62,10 @@ def explain_channel_limit(settings: Settings, error: BrokerUnavailable) -> Check
 
 
 def _advise_on_connection_error(
-    settings: Settings, error: BrokerUnavailable, bindings: Sequence[Binding] = ()
+    settings: Settings, error: BrokerUnavailable, sources: ForeignSources = NO_FOREIGN_SOURCES
 ) -> str:
     node = parse_first_amqp_url(settings.amqp_url)
-    grant = rabbitmqctl_set_permissions_command(settings, bindings)
+    grant = rabbitmqctl_set_permissions_command(settings, sources)
     for fragment, template in _REMEDY_BY_CONNECTION_ERROR.items():
         if fragment in str(error):
             return template.format(user=node.user, vhost=node.vhost, grant=grant)

@@ -13,7 +13,12 @@ from persistence.schema.foreign_tables import check_foreign_tables
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
+from worker.amqp.declarations import (
+    NO_FOREIGN_SOURCES,
+    ForeignSources,
+    queue_and_exchange_declarations,
+    subscription_queue_declaration,
+)
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_NOT_ALLOWED
 from worker.component import Component
@@ -51,6 +56,7 @@ from worker.operations.doctor.findings import (
     CheckFinding,
     FindingIterator,
 )
+from worker.operations.doctor.foreign_queues import check_foreign_queues, read_foreign_queues
 from worker.operations.doctor.incoming import check_incoming_privileges
 from worker.operations.doctor.permissions import check_rabbitmq_permissions
 from worker.operations.doctor.policies import (
@@ -87,13 +93,17 @@ def examine(settings: Settings) -> DoctorReport:
     """
     report = DoctorReport()
     report.add_findings(SETTINGS_CHECK_SUBJECT, examine_settings(settings, report))
-    bindings = _import_bindings_if_possible()
-    report.add_findings(BROKER_CHECK_SUBJECT, run_broker_checks(settings, report, bindings))
+    sources = _import_sources_if_possible()
+    report.add_findings(BROKER_CHECK_SUBJECT, run_broker_checks(settings, report, sources))
     with settings.open_database(read_only=True) as reader:
         report.add_findings(DATABASE_CHECK_SUBJECT, run_database_checks(settings, reader, report))
     if report.subscription_status:
-        findings = check_subscriptions(report.subscription_status, report.processes, settings)
+        findings = check_subscriptions(
+            report.subscription_status, report.processes, settings, sources
+        )
         report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
+    findings = check_foreign_queues(report.foreign_queues, report.processes, settings, sources)
+    report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
     if settings.read_database_url != settings.database_url:
         with settings.open_read_database() as replica:
             report.add_findings(DATABASE_CHECK_SUBJECT, examine_read_database(replica))
@@ -101,12 +111,12 @@ def examine(settings: Settings) -> DoctorReport:
     return report
 
 
-def _import_bindings_if_possible() -> list[Binding]:
-    """Return the bindings of the project's subscriptions; none if it cannot be imported."""
+def _import_sources_if_possible() -> ForeignSources:
+    """Return what the project's subscriptions read; nothing if it cannot be imported."""
     try:
-        return import_definition().bindings
+        return import_definition().foreign_sources
     except Exception:  # A project's module can raise anything. `examine_settings` reports it.
-        return []
+        return NO_FOREIGN_SOURCES
 
 
 def run_database_checks(
@@ -196,13 +206,13 @@ def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> Find
 
 
 def run_broker_checks(
-    settings: Settings, report: DoctorReport, bindings: Sequence[Binding] = ()
+    settings: Settings, report: DoctorReport, sources: ForeignSources = NO_FOREIGN_SOURCES
 ) -> FindingIterator:
     """Check RabbitMQ, and record the missing declarations and the queue status in the report."""
     try:
         broker = settings.open_broker("doctor")
     except BrokerUnavailable as error:
-        yield explain_broker_error(settings, error, bindings)
+        yield explain_broker_error(settings, error, sources)
         report.mark_unchecked(
             "topology-unchecked",
             TOPOLOGY_CHECK_SUBJECT,
@@ -212,7 +222,7 @@ def run_broker_checks(
         return
     with broker:
         try:
-            yield from _check_connected_broker(broker, settings, report, bindings)
+            yield from _check_connected_broker(broker, settings, report, sources)
         except BrokerUnavailable as error:
             if error.code != AMQP_NOT_ALLOWED:
                 raise
@@ -220,12 +230,12 @@ def run_broker_checks(
 
 
 def _check_connected_broker(
-    broker: Broker, settings: Settings, report: DoctorReport, bindings: Sequence[Binding]
+    broker: Broker, settings: Settings, report: DoctorReport, sources: ForeignSources
 ) -> FindingIterator:
     yield check_broker_version(broker.version, settings)
-    yield from check_rabbitmq_permissions(broker, settings, bindings)
+    yield from check_rabbitmq_permissions(broker, settings, sources)
     event_types = report.component.codec.event_types() if report.component else []
-    yield from check_topic_permissions(broker, settings, event_types, bindings)
+    yield from check_topic_permissions(broker, settings, event_types, sources.bindings)
     management, management_finding = connect_to_management_api(settings)
     yield management_finding
     if management:
@@ -242,8 +252,9 @@ def _check_connected_broker(
     if management:
         yield from check_queue_policies_and_bindings(management, settings)
     yield from check_command_exchange(broker, management, settings, report)
-    if bindings:
-        yield from _inspect_subscriptions(broker, management, bindings, settings, report)
+    if sources.bindings:
+        yield from _inspect_subscriptions(broker, management, sources.bindings, settings, report)
+    report.foreign_queues = read_foreign_queues(broker, management, sources.queues)
 
 
 def _inspect_subscriptions(

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from worker.amqp import declarations, topology
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import Declaration
+from worker.amqp.declarations import NO_FOREIGN_SOURCES, Declaration, ForeignSources
 from worker.amqp.url import parse_first_amqp_url
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, FindingIterator
 from worker.settings import Settings
@@ -18,14 +18,17 @@ _PURPOSE_OF_READING_AN_EXCHANGE = "bind to it"
 
 
 def check_rabbitmq_permissions(
-    broker: Broker, settings: Settings, bindings: Sequence[Binding] = ()
+    broker: Broker, settings: Settings, sources: ForeignSources = NO_FOREIGN_SOURCES
 ) -> FindingIterator:
-    """Check that the RabbitMQ user has the permissions on the component's own objects."""
+    """Check that the RabbitMQ user has the permissions that the component needs."""
     user = parse_first_amqp_url(settings.amqp_url).user
     missing_permissions = list(_find_missing_permissions(broker, settings))
     missing_permissions += _find_missing_shard_permissions(broker, settings)
-    if bindings:
+    if sources.bindings:
         missing_permissions += _find_missing_subscription_permissions(broker, settings)
+    for name in sources.queues:
+        if not topology.may_read(broker, name):
+            missing_permissions.append(("read", f"queue {name!r}"))
     for permission, resource in missing_permissions:
         purpose = _PURPOSE_BY_PERMISSION[permission]
         if permission == "write" and resource.startswith("queue"):
@@ -37,7 +40,7 @@ def check_rabbitmq_permissions(
             f" The user {user!r} has no {permission} permission on {resource}, needed to {purpose}."
         )
         advice = "Set DECLARE=false, or grant it" if permission == "configure" else "Grant it"
-        remedy = f"{advice}: {rabbitmqctl_set_permissions_command(settings, bindings)}"
+        remedy = f"{advice}: {rabbitmqctl_set_permissions_command(settings, sources)}"
         yield BROKER_CHECK_SUBJECT.wrong("permission-missing", sentence, remedy)
     if missing_permissions:
         return
@@ -46,7 +49,7 @@ def check_rabbitmq_permissions(
         "permissions-granted", f"The user {user!r} has the {required} permissions."
     )
     if settings.keeps_order:
-        yield from _check_lock_queue_permission(broker, settings, bindings)
+        yield from _check_lock_queue_permission(broker, settings, sources)
 
 
 def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tuple[str, str]]:
@@ -93,11 +96,11 @@ def _find_missing_subscription_permissions(
 
 
 def _check_lock_queue_permission(
-    broker: Broker, settings: Settings, bindings: Sequence[Binding]
+    broker: Broker, settings: Settings, sources: ForeignSources
 ) -> FindingIterator:
     """Warn if the user may not declare or read the tokens of the active consumer."""
     names = declarations.consumer_lock_queue_names(settings)
-    if bindings:
+    if sources.bindings:
         queue = declarations.subscription_queue_declaration(settings.component_name)
         names.append(declarations.subscription_token_name(queue))
     for name in names:
@@ -106,7 +109,7 @@ def _check_lock_queue_permission(
         may_declare = topology.may_configure(broker, Declaration("queue", name, {}))
         if not (may_declare and topology.may_read(broker, name)):
             action = "read" if may_declare else "declare"
-            command = rabbitmqctl_set_permissions_command(settings, bindings)
+            command = rabbitmqctl_set_permissions_command(settings, sources)
             yield BROKER_CHECK_SUBJECT.warning(
                 "lock-queue-forbidden",
                 f"The consumer may not {action} its lock queue. Without {name!r}, a takeover after"
@@ -117,7 +120,7 @@ def _check_lock_queue_permission(
 
 
 def rabbitmqctl_set_permissions_command(
-    settings: Settings, bindings: Sequence[Binding] = ()
+    settings: Settings, sources: ForeignSources = NO_FOREIGN_SOURCES
 ) -> str:
     """Return the `rabbitmqctl` command that grants the permissions that the component needs."""
     command_queue = settings.command_queue.replace(".", r"\.")
@@ -136,7 +139,7 @@ def rabbitmqctl_set_permissions_command(
             configure.append(command_exchange)
             write.append(command_queue)
             read.append(command_exchange)
-    if bindings:
+    if sources.bindings:
         queue = declarations.subscription_queue_declaration(settings.component_name)
         token = re.escape(declarations.subscription_token_name(queue))
         configure.append(token)
@@ -144,7 +147,8 @@ def rabbitmqctl_set_permissions_command(
         if settings.declare:
             configure.append(re.escape(queue.name))
             write.append(re.escape(queue.name))
-            read += sorted({re.escape(binding.exchange) for binding in bindings})
+            read += sorted({re.escape(binding.exchange) for binding in sources.bindings})
+    read += map(re.escape, sources.queues)
     node = parse_first_amqp_url(settings.amqp_url)
     patterns = shlex.join(map(match_any, (configure, write, read)))
     return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {patterns}"

@@ -18,6 +18,7 @@ from worker.operations.doctor.findings import (
     CheckFinding,
     CheckSubject,
 )
+from worker.operations.doctor.foreign_queues import ForeignQueueStatus
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.operations.doctor.subscription_status import SubscriptionStatus
 from worker.runtime.exceptions import BrokerUnavailable
@@ -33,7 +34,8 @@ class DoctorReport:
         missing_declarations: The queues and exchanges that do not exist on the broker.
         queue_status: The status of the command queue, or None if it could not be read.
         subscription_status: The same for the queue of subscriptions and its exchanges.
-        missing_bindings: The bindings of that queue that are known not to exist.
+        foreign_queues: The status of each foreign queue, if the broker could be asked.
+        missing_bindings: The bindings of the queue of subscriptions that are known not to exist.
         processes: The component's processes; empty if the database could not be read.
     """
 
@@ -44,6 +46,7 @@ class DoctorReport:
         self.missing_declarations: list[Declaration] = []
         self.queue_status: QueueStatus | None = None
         self.subscription_status: SubscriptionStatus | None = None
+        self.foreign_queues: list[ForeignQueueStatus] = []
         self.missing_bindings: list[Binding] = []
         self.processes: list[ProcessStatus] = []
 

@@ -15,7 +15,7 @@ from persistence.processes.reports import (
     list_processes,
 )
 from persistence.processes.states import ProcessState
-from worker.amqp.bindings import Binding
+from worker.amqp.declarations import ForeignSources
 from worker.amqp.topology import DeclarationStatus
 from worker.definition.subscription import Subscription, describe_subscribed, versions_by_event
 from worker.operations.doctor.findings import (
@@ -39,15 +39,21 @@ MAX_SECONDS_BETWEEN_VERSIONS = 60.0
 
 
 def check_subscriptions(
-    status: SubscriptionStatus, processes: Sequence[ProcessStatus], settings: Settings
+    status: SubscriptionStatus,
+    processes: Sequence[ProcessStatus],
+    settings: Settings,
+    sources: ForeignSources,
 ) -> FindingIterator:
     """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
-    for finding in _check_queue_and_exchanges(status, processes, settings):
+    for finding in _check_queue_and_exchanges(status, processes, settings, sources):
         yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
 
 
 def _check_queue_and_exchanges(
-    status: SubscriptionStatus, processes: Sequence[ProcessStatus], settings: Settings
+    status: SubscriptionStatus,
+    processes: Sequence[ProcessStatus],
+    settings: Settings,
+    sources: ForeignSources,
 ) -> FindingIterator:
     yield from _check_queue(status.queue, settings)
     # A consumer binds only while it is connected to the queue.
@@ -57,7 +63,7 @@ def _check_queue_and_exchanges(
         if exchange.exists is False:
             yield _explain_missing_exchange(exchange.name, settings)
         elif is_refused or (is_refused is None and exchange.is_permitted is False):
-            yield _explain_refused_binding(exchange, status.bindings, settings)
+            yield _explain_refused_binding(exchange, sources, settings)
         elif status.queue.exists is not False:
             yield _check_bindings(exchange, status.queue, is_refused, settings)
         for pattern in exchange.useless_patterns:
@@ -135,13 +141,13 @@ def _explain_missing_exchange(name: str, settings: Settings) -> CheckFinding:
 
 
 def _explain_refused_binding(
-    exchange: ForeignExchangeStatus, bindings: Sequence[Binding], settings: Settings
+    exchange: ForeignExchangeStatus, sources: ForeignSources, settings: Settings
 ) -> CheckFinding:
     """Explain why the broker refuses the consumer, or this process's user, a binding."""
     subject = f"The subscribed exchange {exchange.name!r}"
     remedy = f"Grant the consumer's user the read permission on {exchange.name!r}"
     if exchange.is_permitted is False:
-        remedy += f": {rabbitmqctl_set_permissions_command(settings, bindings)}"
+        remedy += f": {rabbitmqctl_set_permissions_command(settings, sources)}"
     else:
         remedy += f". Run `{cli_program_name()} doctor` as that user to get the command."
     if exchange.is_permitted and not exchange.unbound_keys:

@@ -3,7 +3,7 @@
 import os
 import shlex
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from rich.console import Group
@@ -41,15 +41,21 @@ def build_welcome_banner(
     settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
 ) -> Group:
     """Build a panel with the component's addresses, followed by shell commands to try."""
-    lines = list(example_shell_lines(environment, *import_definition().entries))
+    definition = import_definition()
+    lines = list(example_shell_lines(environment, *definition.entries))
     export_count = sum(line.startswith("export ") for line in lines)
     lines.insert(export_count, "")  # The exports are to be pasted, and the rest only to be tried.
     indented_lines = "".join(f"    {line}\n" for line in lines)
     examples = Text.assemble(("In another terminal:\n\n", "dim"), indented_lines)
-    return Group(_build_service_urls_panel(settings, console_url, readiness_url), examples)
+    panel = _build_service_urls_panel(
+        settings, definition.foreign_queues, console_url, readiness_url
+    )
+    return Group(panel, examples)
 
 
-def _build_service_urls_panel(settings: Settings, console_url: str, readiness_url: str) -> Panel:
+def _build_service_urls_panel(
+    settings: Settings, foreign_queues: Sequence[str], console_url: str, readiness_url: str
+) -> Panel:
     exchange_kind = "fanout" if settings.declare_event_exchange else "of another system"
     destination = f"queue {settings.command_queue} (default exchange)"
     if settings.command_exchange:
@@ -57,6 +63,7 @@ def _build_service_urls_panel(settings: Settings, console_url: str, readiness_ur
     rows = {
         "Broker": _mask_configured_password("AMQP_URL", settings.amqp_url),
         "Publish to": destination,
+        "Also reads": "\n".join(f"queue {name} (its owner declares it)" for name in foreign_queues),
         "Subscribe to": f"exchange {settings.event_exchange} ({exchange_kind})",
         "Database": _mask_configured_password("DATABASE_URL", settings.database_url),
         "Console": console_url,
@@ -65,7 +72,8 @@ def _build_service_urls_panel(settings: Settings, console_url: str, readiness_ur
     }
     table = Table.grid(padding=(0, 2, 0, 0))
     for label, value in rows.items():
-        table.add_row(Text(label, "dim"), Text(value, overflow="fold"))
+        if value:
+            table.add_row(Text(label, "dim"), Text(value, overflow="fold"))
     return Panel(table, title="[bold green]The component[/]", title_align="left")
 
 

@@ -97,6 +97,8 @@ configs:
   # top of "users" and of "permissions", and run `docker compose up --detach --force-recreate broker`.
   #   {"name": "component_tasks", "password": "${BROKER_TASKS_PASSWORD}", "tags": ""},
   #   {"user": "component_tasks", "vhost": "/", "configure": "^$$", "write": "^amq\\.default$$", "read": "^$$"},
+  # For a subscription, add its exchange or its foreign queue to "read" of the user `component`, as in
+  # `…(\\.lock)?)$$|^wallet\\.bookings$$`. It needs no other right on a foreign queue.
   broker-users: # `operator` is the login for people who run `shop send` or `shop watch`
     content: |
       {"vhosts": [{"name": "/"}],
