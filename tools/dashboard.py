@@ -123,6 +123,7 @@ PANELS = (
         "none",
         {"{{exchange}} {{name}}": _or_zero(_most("missing_bindings", "exchange, name"))},
     ),
+    Panel("Unread queues", "none", {"{{queue}}": _or_zero(_most("unread_queues", "queue"))}),
 )
 
 

@@ -159,6 +159,15 @@ groups:
           description: "Its events may be lost until the consumer can bind its queue. Run worker doctor."
           runbook_url: https://docs.example.com/how-to/runbooks.html#binding-missing
           console_url: https://console.example.com/
+      - alert: ComponentQueueNotRead
+        expr: max by (component, queue) (component_unread_queues) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.component }}: the foreign queue {{ $labels.queue }} is not read."
+          description: "It is missing or forbidden, or has another consumer. Run worker doctor."
+          runbook_url: https://docs.example.com/how-to/runbooks.html#queue-not-read
+          console_url: https://console.example.com/
       - alert: ComponentEventsInOtherVersions
         expr: >-
           sum by (component, exchange, name) (increase(component_subscribed_events_total{fate="other_version"}[1h])) > 0

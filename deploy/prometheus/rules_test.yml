@@ -428,6 +428,24 @@ tests:
               console_url: https://console.example.com/
       - {eval_time: 8m, alertname: ComponentBindingMissing}
 
+  - name: A foreign queue alerts when it stays unread, and not during a takeover.
+    interval: 1m
+    input_series:
+      - {series: 'component_unread_queues{component="shop",queue="payments"}', values: "1x7 0"}
+      - {series: 'component_unread_queues{component="shop",queue="refunds"}', values: "0x4 1 1 0 0"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ComponentQueueNotRead}
+      - eval_time: 6m
+        alertname: ComponentQueueNotRead
+        exp_alerts:
+          - exp_labels: {component: shop, queue: payments, severity: page}
+            exp_annotations:
+              summary: "shop: the foreign queue payments is not read."
+              description: "It is missing or forbidden, or has another consumer. Run worker doctor."
+              runbook_url: https://docs.example.com/how-to/runbooks.html#queue-not-read
+              console_url: https://console.example.com/
+      - {eval_time: 8m, alertname: ComponentQueueNotRead}
+
   - name: Ignored events alert only if no event of their exchange has matched for a day.
     interval: 1m
     input_series:

@@ -14,7 +14,7 @@ from persistence.waiting.due_commands import DueCommands
 from tests.sample import with_dotnet_events
 from tests.support.component import rows, settings
 from tests.support.messages import message
-from worker import Subscription
+from worker import Component, Subscription
 from worker.amqp.foreign_events import as_foreign_event
 from worker.composition import compose
 from worker.processing.decoding import CommandDecoder, undecoded_row
@@ -22,6 +22,15 @@ from worker.processing.processor import Processor
 from worker.processing.translation import EventTranslator
 
 _release_numbers = count()
+
+
+def apply_due(component: Component) -> None:
+    """Apply the waiting commands that are due, as a consumer does."""
+    commands = DueCommands(component.database, "tests")
+    due = [candidate.row for candidate in commands.due_rows(component.database.now(), 100)]
+    messages = commands.messages(row.id for row in due)
+    if due:
+        Processor(component).apply([undecoded_row(row, messages[row.id]) for row in due])
 
 
 class Billing:
@@ -85,12 +94,7 @@ class Billing:
         Processor(self.component).apply([decoded])
 
     def apply_due_commands(self) -> None:
-        commands = DueCommands(self.database, "tests")
-        due = [candidate.row for candidate in commands.due_rows(self.database.now(), 100)]
-        messages = commands.messages(row.id for row in due)
-        if due:
-            batch = [undecoded_row(row, messages[row.id]) for row in due]
-            Processor(self.component).apply(batch)
+        apply_due(self.component)
 
     def cents_by_order(self) -> dict[int, int]:
         """Apply the due commands, and return the balances."""

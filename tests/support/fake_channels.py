@@ -35,7 +35,7 @@ class FakeConsumingChannel:
         assert passive
         self._calls.append(("ask", queue))
 
-    def basic_consume(self, queue: str, on_message_callback: Callable[..., None]) -> Any:
+    def basic_consume(self, queue: str, on_message_callback: Callable[..., None], **_: Any) -> Any:
         self.on_message = on_message_callback
         return SimpleNamespace(consumer_tag="tag")
 

@@ -395,16 +395,20 @@ def audit_if_database_reachable(
 
 def _changed_field_names(old_body: bytes, new_body: bytes) -> list[str]:
     """Return the JSON keys that a corrected body adds or changes, except `command_id`."""
-    try:
-        old_fields = parse_foreign_json_body(old_body)
-    except Undecodable:
-        old_fields = {}
+    old_fields = _fields_of(old_body)
     changed = {
         name
-        for name, value in parse_foreign_json_body(new_body).items()
+        for name, value in _fields_of(new_body).items()
         if name not in old_fields or old_fields[name] != value
     }
     return sorted(changed - {"command_id"})
+
+
+def _fields_of(body: bytes) -> dict[str, Any]:
+    try:
+        return parse_foreign_json_body(body)
+    except Undecodable:  # A body that is no JSON object has none.
+        return {}
 
 
 def _as_json_values(values: dict[str, Any]) -> dict[str, Any]:

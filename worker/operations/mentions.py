@@ -6,11 +6,12 @@ from typing import Any
 from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
+from persistence.search.text_search import decompressed
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FromEvent
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
-from schemas.json_body import parse_foreign_json_body
+from schemas.json_body import parse_foreign_json_array, parse_foreign_json_body
 from worker.amqp.foreign_events import envelope_of
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -126,6 +127,8 @@ def is_event_naming(
     envelope = envelope_of(event)
     values = [*named_values("", envelope.headers)]
     values += named_values("", envelope.routing_key.split("."))
-    with suppress(Undecodable):  # A body that is no JSON has no fields.
-        values += named_values("", parse_foreign_json_body(stored.body))
+    body = decompressed(stored.body)
+    for parse in (parse_foreign_json_body, parse_foreign_json_array):
+        with suppress(Undecodable):  # A body that is no JSON has no fields.
+            values += named_values("", parse(body))
     return has_id_among(component, aggregate, values)

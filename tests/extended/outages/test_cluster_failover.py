@@ -14,6 +14,7 @@ from persistence.engine.database import Database
 from tests.sample import with_subscriptions
 from tests.sample.thing import Create
 from tests.support.foreign import create
+from tests.support.foreign_queues import QUORUM, owner_of
 from tests.support.health import get
 from tests.support.system import DEFAULT_AGGREGATES, Process, System, running_system
 from tests.support.traffic import Traffic, batches
@@ -122,6 +123,35 @@ def test_subscribed_events_are_read_while_a_node_stays_down(
     active.wait_for_log("the broker is away")
     standby.wait_for_log("reading subscribed events", seconds=60)
     assert GAVE_UP not in standby.log()
+
+
+def test_a_foreign_queue_is_taken_over_while_a_node_stays_down(
+    system: System, nodes: list[RabbitMQNode]
+) -> None:
+    first, second, last = nodes
+    quick = {"BATCH_SIZE": "1", "LOG_LEVEL": "info"}
+    with owner_of(system) as owner:
+        owner.declare(QUORUM)
+        active = owner.consume(AMQP_URL=f"{last.url}?heartbeat=5", **quick)
+        owner.wait_until_read(owner.old)
+        standby = owner.consume(AMQP_URL=f"{second.url}?heartbeat=5", **quick)
+        wait_for(lambda: get(owner.port, "/readyz")[0] == 200, "a standby consumer")
+        active.signal(signal.SIGSTOP)
+        places = [str(number) for number in range(100)]
+        for place in places:
+            owner.send(owner.old, place)
+        wait_for(lambda: system.waiting(owner.old) == 80, "messages behind the delivered ones")
+
+        last.kill()
+        active.signal(signal.SIGKILL)
+        wait_for(lambda: owner.place_count() >= len(places), "all messages", 240)
+
+        # A deployment. The broker may still count the dead node's consumer.
+        owner.consume(AMQP_URL=f"{first.url}?heartbeat=5", **quick)
+        assert standby.stop() == 0
+        owner.send(owner.old, "last")
+        wait_for(lambda: owner.place_count() > len(places), "the last message", 240)
+        assert owner.places() == {1: [*places, "last"]}
 
 
 def test_order_is_kept_while_the_leader_of_the_queue_is_frozen(

@@ -13,7 +13,7 @@ from jsonschema import Draft7Validator
 from domain import Meta
 from tests.sample.with_subscriptions import DELIVERY
 from tests.support.component import settings
-from worker import Subscription
+from worker import NO_ID, RawMessage, Subscription
 from worker.composition import compose
 from worker.tooling.contract.check import check_contract_compatibility
 from worker.tooling.contract.document import build_asyncapi_document
@@ -99,6 +99,21 @@ def test_entries_without_a_name_or_a_version_are_described():
     assert "paid.*" in render_catalogue_page(document)
     report = check_contract_compatibility(document_with(), {"1.json": document}, [], date.max)
     assert "(any) in any version from billing" in report.notes[0]
+
+
+def test_a_foreign_queue_and_a_raw_message_are_described_and_compared():
+    def raw(message: RawMessage) -> None: ...
+
+    old = document_with(Subscription.of_queue("billing", paid))
+    new = document_with(Subscription.of_queue("billing", raw, NO_ID))
+    channel = new["channels"]["from-queue-billing"]
+    assert (channel["address"], channel["bindings"]["amqp"]["is"]) == ("billing", "queue")
+    assert "it takes effect at least once" in render_catalogue_page(new)
+    for before, after, narrowed_count in ((old, new, 0), (new, old, 1)):
+        report = check_contract_compatibility(after, {"1.json": before}, [], date.max)
+        notes = " ".join(report.notes)
+        assert "subscription-id-changed" in notes
+        assert ("subscription-narrowed" in notes) == bool(narrowed_count)
 
 
 def test_the_page_shows_the_subscribed_event():

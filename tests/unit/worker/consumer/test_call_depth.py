@@ -47,7 +47,7 @@ class FakeChannel:
 
     def basic_ack(self, tag: int, multiple: bool) -> None: ...
 
-    def basic_consume(self, queue: str, on_message_callback: Callable[..., None]) -> Any:
+    def basic_consume(self, queue: str, on_message_callback: Callable[..., None], **_: Any) -> Any:
         self.deliver = on_message_callback
         return SimpleNamespace(consumer_tag="tag")
 

@@ -1,0 +1,210 @@
+"""A foreign queue that cannot be read delays only itself, and the doctor's advice repairs it."""
+
+import json
+import re
+import shlex
+import signal
+from dataclasses import replace
+
+import pytest
+
+from persistence.engine.database import Database
+from tests.sample import with_foreign_queues
+from tests.support.command_line import worker
+from tests.support.console import console
+from tests.support.doctor import diagnosed, only_finding, problems_mentioning
+from tests.support.foreign import create
+from tests.support.foreign_queues import (
+    CLASSIC,
+    QUORUM,
+    WAITING,
+    owner_of,
+    take_over_through_kills_and_stops,
+)
+from tests.support.health import get
+from tests.support.overview import read_tiles
+from tests.support.system import running_system
+from tests.support.waiting import hold, wait_for
+from worker import NO_ID, Subscription, read_settings
+
+
+@pytest.fixture
+def owner(managed_broker, migrated_postgresql_url, tmp_path, monkeypatch):
+    """The owner of the queues, with this process set up as the component's command line."""
+    with (
+        running_system(managed_broker.node.url, migrated_postgresql_url, tmp_path) as system,
+        owner_of(system) as owner,
+    ):
+        function = with_foreign_queues.translate
+        entries = (
+            Subscription.of_queue(owner.old, function),
+            Subscription.of_queue(owner.plain, function, NO_ID),
+        )
+        monkeypatch.setattr(with_foreign_queues, "SUBSCRIPTIONS", entries)
+        monkeypatch.setenv("AGGREGATES", with_foreign_queues.__name__)
+        monkeypatch.setenv("COMPONENT_NAME", system.name)
+        monkeypatch.setenv("AMQP_URL", system.amqp_url)
+        monkeypatch.setenv("DATABASE_URL", system.database_url)
+        monkeypatch.setenv("MANAGEMENT_URL", managed_broker.management)
+        yield owner
+
+
+def user_who_reads(broker, owner, *queues):
+    """Return the URL of a user who has the component's own objects, and may only read these."""
+    own = rf"^({owner.system.name}\..*|amq\.default)$"
+    return broker.user(own, own, "|".join([own, *(f"^{queue}$" for queue in queues)]))
+
+
+def wait_for_finding(code, *facts, who=None):
+    who = who or read_settings()
+    wait_for(lambda: diagnosed(who, code, *facts), code)
+    return only_finding(diagnosed(who, code, *facts))
+
+
+def assert_only_the_old_queue_waits(owner, consumer):
+    consumer.wait_for_log("cannot read a foreign queue")
+    line = next(each for each in consumer.log().splitlines() if "cannot read a foreign" in each)
+    assert json.loads(line)["queue"] == owner.old
+    owner.send(owner.plain, "beside", journey=2)
+    owner.apply_a_command()
+    wait_for(lambda: 2 in owner.places(), "the message of the other queue")
+    assert owner.is_unread(owner.old)
+    assert get(owner.port, "/readyz")[0] == 200
+
+
+def assert_repaired(owner, place="repaired"):
+    owner.send(owner.old, place)
+    wait_for(lambda: place in owner.places().get(1, ()), "the message")
+    wait_for(lambda: not problems_mentioning(read_settings(), owner.old), "a clean report")
+
+
+def test_a_queue_is_missing_at_the_start_and_later_deleted(owner):
+    owner.declare(CLASSIC, owner.plain)
+    consumer = owner.consume()
+    assert_only_the_old_queue_waits(owner, consumer)
+    assert wait_for_finding("foreign-queue-missing", owner.old).state == "wrong"
+    assert worker("declare").exit_code == 0
+    assert owner.old not in worker("doctor", "--definitions").output
+    assert not owner.system.queue_exists(owner.old)
+    owner.declare(CLASSIC, owner.old)
+    assert_repaired(owner)
+
+    owner.channel.queue_delete(owner.old)
+    wait_for(lambda: owner.is_unread(owner.old), "the metric")
+    owner.declare(CLASSIC, owner.old)
+    assert_repaired(owner, "again")
+    assert consumer.stop() == 0
+
+
+def test_a_forbidden_queue_needs_only_the_right_to_read_it(owner, managed_broker):
+    owner.declare(CLASSIC)
+    url = user_who_reads(managed_broker, owner, owner.plain)
+    consumer = owner.consume(AMQP_URL=url)
+    assert_only_the_old_queue_waits(owner, consumer)
+    management_url = managed_broker.management.replace("//", "//guest:guest@")
+    who = replace(read_settings(), amqp_url=url, management_url=management_url)
+    finding = wait_for_finding("foreign-queue-forbidden", owner.old, who=who)
+    assert finding.state == "wrong"
+    assert diagnosed(who, "permission-missing", owner.old)
+
+    *_, user, configure, write, read = shlex.split(finding.remedy.partition("rabbitmqctl")[2])
+    assert not any(re.search(pattern, owner.old) for pattern in (configure, write))
+    rights = {"configure": configure, "write": write, "read": read}
+    managed_broker.put(f"permissions/%2F/{user}", rights)
+    assert_repaired(owner)
+    assert not diagnosed(who, "permission-missing")
+    assert consumer.stop() == 0
+
+
+def test_a_stream_is_refused(owner):
+    owner.declare({"x-queue-type": "stream"}, owner.old)
+    owner.declare(CLASSIC, owner.plain)
+    consumer = owner.consume()
+    assert_only_the_old_queue_waits(owner, consumer)
+    assert "it is a stream" in consumer.log()
+    without_api = replace(read_settings(), management_url="http://127.0.0.1:1")
+    assert wait_for_finding("foreign-queue-stream", owner.old, who=without_api).state == "wrong"
+
+    owner.channel.queue_delete(owner.old)
+    owner.declare(QUORUM | {"x-dead-letter-exchange": "amq.fanout"}, owner.old)
+    assert_repaired(owner)
+
+
+def test_the_doctor_tells_of_other_consumers(owner):
+    owner.declare(CLASSIC)
+    assert wait_for_finding("foreign-queue-not-read", owner.old).state == "wrong"
+    with owner.old_consumer(owner.old):
+        assert wait_for_finding("foreign-queue-occupied", "none of ours").state == "warning"
+        owner.consume()
+        wait_for_finding("foreign-queue-occupied", "Ours waits")
+    assert_repaired(owner)
+    with owner.old_consumer(owner.old):
+        assert wait_for_finding("foreign-queue-shared", owner.old).state == "warning"
+
+
+def test_the_doctor_warns_of_queues_that_lose_messages(owner, managed_broker):
+    owner.declare(QUORUM | {"x-delivery-limit": 3}, owner.old)
+    owner.channel.queue_declare(owner.plain, durable=True, auto_delete=True)
+    assert wait_for_finding("foreign-queue-auto-delete", owner.plain).state == "warning"
+    finding = wait_for_finding("foreign-queue-delivery-limit", owner.old, "limit of 3")
+
+    command = finding.remedy.partition("rabbitmqctl")[2].replace("EXCHANGE", "amq.fanout")
+    managed_broker.node.ctl(*shlex.split(command))
+    wait_for(lambda: not diagnosed(read_settings(), finding.code), "the policy")
+
+
+def test_the_overview_counts_the_messages_and_names_the_problem(owner):
+    owner.declare(CLASSIC, owner.plain)
+    owner.fill(owner.plain, 3)
+    names = ("amqp_url", "management_url", "component_name", "command_queue", "event_exchange")
+    changes = {name: getattr(read_settings(), name) for name in names}
+    with (
+        Database(owner.system.database_url) as database,
+        console(database, aggregates=None, **changes) as client,
+        client,
+    ):
+        wait_for(lambda: client.get("/").json()["now"], "a sample")
+        page = client.get("/", headers={"accept": "text/html"}).text
+    tile = read_tiles(page)["Subscribed events"]
+    assert (tile.value, tile.colour) == ("3", "bad")
+    assert owner.old in tile.detail
+
+
+def test_neither_a_reply_nor_a_republished_event_goes_into_a_queue_that_is_read(owner):
+    owner.declare(CLASSIC)
+    with owner.old_consumer(owner.old):
+        consumer = owner.consume()
+        owner.system.sender().send([create(reply_to=owner.old)])
+        consumer.wait_for_log("no replies go there")
+        wait_for(lambda: owner.system.count("outbox"), "the event")
+    assert owner.system.count("outbox") == 1
+    result = worker("republish", "--since", "1h", "--to", owner.old, "--yes")
+    assert result.exit_code == 2
+    assert "This component reads the queue" in result.output
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM], ids=["kill", "stop"])
+def test_a_counted_consumer_is_waited_out_only_if_it_may_be_the_predecessor(owner, number):
+    owner.declare(CLASSIC)
+    quick = {"AMQP_URL": f"{owner.system.amqp_url}?heartbeat=2"}
+    predecessor = owner.consume(**quick)
+    wait_for(lambda: diagnosed(read_settings(), "foreign-queue-read", owner.old), "its report")
+    predecessor.signal(number)
+    predecessor.wait()
+    with owner.old_consumer(owner.old):
+        successor = owner.consume(**quick)
+        successor.wait_for_log(WAITING)
+        if number == signal.SIGKILL:
+            successor.wait_for_log("the order is not certain")
+            owner.wait_until_read(owner.old)
+        else:
+            hold(10, lambda: owner.consumer_count(owner.old) == 1)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("arguments", [CLASSIC, QUORUM], ids=["classic", "quorum"])
+def test_a_user_who_may_only_read_takes_over_2000_messages(owner, managed_broker, arguments):
+    owner.declare(arguments)
+    url = user_who_reads(managed_broker, owner, owner.old, owner.plain)
+    take_over_through_kills_and_stops(owner, total=2000, rounds=2, AMQP_URL=url)
