@@ -1,5 +1,6 @@
 """A foreign message whose body nobody has parsed."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, is_dataclass
 from functools import lru_cache
 from typing import Any, TypeVar, cast, get_args, get_origin
@@ -15,13 +16,15 @@ _reader_of = lru_cache(maxsize=256)(ForeignEventReader)
 
 @dataclass(frozen=True, kw_only=True)
 class RawMessage(Envelope):
-    """A foreign message as it was sent: an `Envelope` with its body.
+    """An unparsed foreign message: an `Envelope` with its body.
 
     Let a subscription's function take it if the body is no JSON object, or if the body or a header
     tells which kind of message it is. Nothing is parsed or checked before, apart from the size.
 
     Attributes:
         body: The bytes as they were sent. They are in no `repr`.
+        headers: As in an `Envelope`: JSON values, without those of the broker and those that begin
+            with `retry-`. They are in no `repr` either, since Celery repeats its body there.
         content_type: The property `content_type`.
         content_encoding: The property `content_encoding`. The body is not decompressed.
         reply_to: The property `reply_to`. No outcome is sent there.
@@ -34,6 +37,7 @@ class RawMessage(Envelope):
         ```
     """
 
+    headers: Mapping[str, Any] = field(default_factory=dict, hash=False, repr=False)
     body: bytes = field(default=b"", repr=False)
     content_type: str | None = None
     content_encoding: str | None = None

@@ -107,7 +107,8 @@ class ForeignQueueReport(NamedTuple):
         name: The name of the queue.
         state: A `ForeignQueueState`, or a state that a later release has added.
         subscribed_at: When it last subscribed, as a Unix time by the database's clock, if ever.
-        has_left: Whether it has since stopped in an orderly way, as the queue's only consumer.
+        has_left: Whether it has since stopped in an orderly way, and knows that the broker counts
+            no consumer of ours any more.
     """
 
     name: str

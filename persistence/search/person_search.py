@@ -27,7 +27,7 @@ from persistence.search.text_search import (
     REDACTION_PLACEHOLDER,
     PersonalDataSearch,
     Reading,
-    decompressed,
+    with_decompressed,
 )
 
 # A JSON Schema with only `properties`, for the fields of an object, or `additionalProperties`, for
@@ -330,9 +330,11 @@ class PersonSearch:
         return [*in_type, *self._words_in_json(values, {})]
 
     def _words_in_body(self, body: str | bytes, outline: Outline) -> list[str]:
+        forms = with_decompressed(body)
+        return [word for form in forms for word in self._words_in_document(form, outline)]
+
+    def _words_in_document(self, body: str | bytes, outline: Outline) -> list[str]:
         """Search a body. One that is no JSON is one value, without its UUIDs, times and keys."""
-        if isinstance(body, bytes):
-            body = decompressed(body)
         content = _parse(body)
         if isinstance(content, _Members | list):
             with suppress(RecursionError):

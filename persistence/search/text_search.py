@@ -10,6 +10,9 @@ import json
 import re
 import zlib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from gzip import BadGzipFile, GzipFile
+from io import BytesIO
 from typing import Any, NamedTuple
 from unicodedata import normalize
 from uuid import UUID
@@ -23,7 +26,7 @@ from persistence.engine.paging import batch_ids_by_body_size
 REDACTION_PLACEHOLDER = "[forgotten]"
 MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
-MAX_DECOMPRESSED_BYTES = 2**27  # as large as the largest message of RabbitMQ 3
+MAX_DECOMPRESSED_BYTES = 4 * 2**20  # A few kilobytes could otherwise take minutes to search.
 
 # Characters that readers do not tell apart, or that editors replace automatically.
 _EQUIVALENT_CHARACTERS = str.maketrans(
@@ -34,8 +37,8 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 )
 # The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
-_GZIP_AND_ZLIB_PREFIXES = (b"\x1f\x8b", b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
-_GZIP_OR_ZLIB_HEADER = 32 + zlib.MAX_WBITS
+_GZIP_PREFIX = b"\x1f\x8b"
+_ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 _UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
@@ -77,13 +80,12 @@ class TextSearch:
             reading.pattern.search(reading.folded)
             for value in values
             if value is not None
-            for reading in self.readings(value)
+            for form in with_decompressed(value)
+            for reading in self.readings(form)
         )
 
     def readings(self, value: str | bytes) -> Iterator[Reading]:
         """Yield each plausible reading of a value, unless none of them can match."""
-        if isinstance(value, bytes):
-            value = decompressed(value)
         if self._is_ruled_out(value):
             return
         for decoded in _possible_decodings(value):
@@ -94,7 +96,7 @@ class TextSearch:
         if not value.isascii():
             return False
         data = value.encode() if isinstance(value, str) else value
-        if b"\\u" in data or b"\0" in data:
+        if b"\\u" in data or b"\0" in data or b"&#" in data:
             return False
         letters = data.lower().translate(None, _ALL_BUT_LETTERS)
         if not all(run in letters for run in self._letter_runs):
@@ -200,15 +202,24 @@ class ColumnTextSearch(NamedTuple):
             yield from (row_id for row_id in batch if row_id in matches)
 
 
-def decompressed(value: bytes) -> bytes:
-    """Return the content of a value in the format gzip or zlib, and any other value as it is."""
-    if not value.startswith(_GZIP_AND_ZLIB_PREFIXES):
-        return value
-    try:
-        content = zlib.decompressobj(_GZIP_OR_ZLIB_HEADER).decompress(value, MAX_DECOMPRESSED_BYTES)
-    except zlib.error:  # It only begins like such a value.
-        return value
-    return content or value
+def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
+    """Return a value, and its content if it is compressed. The header of gzip has text, too."""
+    content = decompress(value) if isinstance(value, bytes) else b""
+    return (value, content) if content else (value,)
+
+
+def decompress(value: bytes) -> bytes:
+    """Return the beginning of what gzip or zlib has compressed; nothing for any other value."""
+    content = bytearray()
+    # The value may be damaged, or only begin like a compressed one. What was read still counts.
+    with suppress(BadGzipFile, EOFError, zlib.error):
+        if value.startswith(_ZLIB_PREFIXES):
+            content += zlib.decompressobj().decompress(value, MAX_DECOMPRESSED_BYTES)
+        elif value.startswith(_GZIP_PREFIX):
+            with GzipFile(fileobj=BytesIO(value)) as file:
+                while piece := file.read1(MAX_DECOMPRESSED_BYTES - len(content)):
+                    content += piece
+    return bytes(content)
 
 
 def _normalize_text_for_search(text: str) -> str:

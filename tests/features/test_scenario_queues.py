@@ -64,6 +64,7 @@ def test_the_function_gets_the_message_as_it_was_sent(world_with):
     world.deliver("Paid", sent)
     assert seen == [sent, sent]
     assert "<a/>" not in repr(sent)
+    assert "v9" not in repr(sent)
 
 
 def test_a_raw_message_gets_no_id_and_the_error_tells_the_ways_out(world_with):

@@ -76,7 +76,7 @@ def test_without_ids_a_stop_doubles_nothing_and_a_kill_one_batch_at_most(
     owner.declare(arguments)
     sent = owner.fill(owner.plain, total)
     for place in ("grant", "revoke") * 2:
-        owner.send(owner.plain, place, journey=99)
+        owner.send(owner.plain, place, journey=99, priority=0)
     *_, last = end_consumers_at_work(owner, [number] * rounds, total)
     wait_for(lambda: len(owner.places().get(99, ())) == 4, "the last message", 120)
     wait_for(lambda: owner.system.count("retries") == 0, "the waiting commands")

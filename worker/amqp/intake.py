@@ -18,7 +18,10 @@ MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
 # A message that was requeued this often may be crashing its consumers. The queue's limit is 20.
 REDELIVERIES_UNTIL_SUSPECTED_POISON = 2
 # Messages that were counted in a queue may never arrive: they expire, or go to another consumer.
-MAX_SILENCE_BEFORE_FIRST_DELIVERIES_SECONDS = 1.0
+FIRST_DELIVERIES_WAIT_SECONDS = 1.0
+# The broker's answer comes behind the deliveries that are on their way, which may be gigabytes.
+MAX_ACKNOWLEDGEMENT_WAIT_SECONDS = 2.0
+MAX_BYTES_HELD_IN_ACKNOWLEDGEMENT_WAIT = 8 * MAX_BATCH_BYTES
 
 
 class Delivery(NamedTuple):
@@ -152,8 +155,12 @@ class Intake:
     def flush_acknowledgements(self) -> None:
         """Wait until the queue has received all acknowledgements."""
         # A quorum queue may lose the last ones if the channel closes right after them, as in
-        # RabbitMQ 3.10. The queue answers this request only after it has received them.
-        self._broker.call(self._channel.queue_declare, queue=self.queue, passive=True)
+        # RabbitMQ 3.10.
+        self._broker.call(self._request_receipt)
+
+    def _request_receipt(self, callback: Callable[[Any], None]) -> None:
+        """Send a request that the queue answers only after it has received all before it."""
+        self._channel.queue_declare(self.queue, passive=True, callback=callback)
 
     def _on_message(
         self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
@@ -188,6 +195,7 @@ class EventIntake(Intake):
     """An intake whose messages are foreign events, never commands."""
 
     _foreign_queue: str | None = None
+    _is_receipt_requested = False
 
     @property
     def awaits_first_deliveries(self) -> bool:
@@ -207,6 +215,22 @@ class EventIntake(Intake):
         ):
             previous_count = len(self)
             self._broker.step()
+
+    def await_acknowledgements(self) -> None:
+        """Send the acknowledgements, and wait for the queue as long as time and memory allow."""
+        self._broker.step()
+        if self._is_receipt_requested:  # An earlier wait has given up, and its answer is still due.
+            return
+        self._is_receipt_requested = True
+        self._request_receipt(self._on_receipt)
+        deadline = monotonic() + MAX_ACKNOWLEDGEMENT_WAIT_SECONDS
+        while self._is_receipt_requested and monotonic() < deadline:
+            if self.unacknowledged_bytes >= MAX_BYTES_HELD_IN_ACKNOWLEDGEMENT_WAIT:
+                return
+            self._broker.step(max(0.0, deadline - monotonic()))
+
+    def _on_receipt(self, _frame: object) -> None:
+        self._is_receipt_requested = False
 
     def _add_envelope(
         self, message: ReceivedMessage, method: Any, properties: BasicProperties
@@ -241,6 +265,7 @@ class ForeignQueueIntake(EventIntake):
         self._newest_tag = 0
         self._last_suspect_tag = 0
         super().__init__(broker, queue, prefetch)
+        self._subscribed_at = monotonic()
 
     @property
     def awaits_first_deliveries(self) -> bool:
@@ -256,9 +281,11 @@ class ForeignQueueIntake(EventIntake):
         if not self.awaits_first_deliveries:
             return
         self._broker.step()
-        silence = monotonic() - self._broker.last_received_at
+        # Returned messages come first, unless a classic queue has priorities. That drops none.
+        has_new_message = self._newest_tag > self._last_suspect_tag
+        since = self._subscribed_at if has_new_message else self._broker.last_received_at
         is_full = self.unacknowledged_bytes >= MAX_BATCH_BYTES and not self.holds_first_suspects
-        if is_full or silence > MAX_SILENCE_BEFORE_FIRST_DELIVERIES_SECONDS:
+        if is_full or monotonic() - since > FIRST_DELIVERIES_WAIT_SECONDS:
             self._awaited_tag = 0
 
     def take(self, max_count: int) -> list[Delivery]:
@@ -270,11 +297,11 @@ class ForeignQueueIntake(EventIntake):
             return [each._replace(is_suspected_poison=True) for each in taken]
         return [] if self.awaits_first_deliveries else super().take(max_count)
 
-    def flush_acknowledgements(self) -> None:
+    def _request_receipt(self, callback: Callable[[Any], None]) -> None:
         if self._may_count:
-            super().flush_acknowledgements()
-        else:  # The channel, at least, has passed them on when it answers.
-            self._broker.call(self._channel.basic_qos, prefetch_count=self._prefetch)
+            super()._request_receipt(callback)
+        else:  # The channel, at least, has passed on all before it when it answers.
+            self._channel.basic_qos(prefetch_count=self._prefetch, callback=callback)
 
     def _is_suspect(self, headers: dict[str, Any]) -> bool:
         return True

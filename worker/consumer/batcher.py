@@ -243,15 +243,16 @@ class Batcher:
         return result
 
     def _defer_suspects(self, commands: MessageBatch) -> BatchResult:
-        """Store messages that have returned to the queue twice, before any is applied again.
+        """Store messages that have returned to their queue too often, before any is applied again.
 
         So none reaches the queue's delivery limit, and crash counts can find the one at fault.
         """
+        wait = decisions.wait_as_suspected_poison(self._component.database.now())
+        result = self._processor.defer(commands, wait)
         log.warning(
             "stored redelivered commands that may have crashed a consumer", commands=len(commands)
         )
-        wait = decisions.wait_as_suspected_poison(self._component.database.now())
-        return self._processor.defer(commands, wait)
+        return result
 
     def _adjust_size(self, batch: ChosenBatch, result: BatchResult, seconds: float) -> None:
         working_seconds = self._contention.note_duration(batch, result, seconds)

@@ -95,8 +95,6 @@ class Consumer:
         self._known_locks = ActiveConsumerLocks() if settings.keeps_order else LongLocks()
         self._translator = EventTranslator(component, UnmatchedEventLog())
         self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._event_queues = _list_event_queues(component, health, self._translator)
-        self._readers = deque[QueueReader]()  # of these queues, while this consumer is active
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
         incoming = open_reader(database, settings.component_name, settings.max_message_bytes)
         self._dead_letter_queue = DeadLetterQueue(
@@ -104,6 +102,8 @@ class Consumer:
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)
+        self._event_queues = self._list_event_queues()
+        self._readers = deque[QueueReader]()  # of these queues, while this consumer is active
         self._metrics = ConsumerMetrics(database, health)
         if settings.shard_keys:
             schedules = component.definition.schedules
@@ -420,6 +420,18 @@ class Consumer:
             while self._readers:
                 self._readers.pop().close()
 
+    def _list_event_queues(self) -> list[EventQueue]:
+        """Return the queues that the subscriptions read, and have the process report on them."""
+        component = self._component
+        bindings = component.definition.bindings
+        own = OwnQueue(self._settings, bindings)
+        foreign = [
+            ForeignQueue(component, name, self._health.activity, self._database_outage)
+            for name in component.definition.foreign_queues
+        ]
+        SubscriptionMonitor(component, self._translator.counts, own, foreign).register(self._health)
+        return [own, *foreign] if bindings else [*foreign]
+
     def _new_scheduler(self) -> Scheduler:
         database = self._component.database
         name = self._settings.component_name
@@ -465,14 +477,3 @@ class Consumer:
         return Deliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )
-
-
-def _list_event_queues(
-    component: Component, health: Health, translator: EventTranslator
-) -> list[EventQueue]:
-    """Return the queues that the subscriptions read, and have the process report on them."""
-    definition = component.definition
-    own = OwnQueue(component.settings, definition.bindings)
-    foreign = [ForeignQueue(component, name, health.activity) for name in definition.foreign_queues]
-    SubscriptionMonitor(component, translator.counts, own, foreign).register(health)
-    return [own, *foreign] if definition.bindings else [*foreign]

@@ -8,12 +8,14 @@ from time import monotonic
 from persistence.engine.errors import PersistenceError
 from persistence.processes import reports
 from persistence.processes.reports import ForeignQueueReport, ForeignQueueState
+from persistence.write_probe import check_database_writable
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_queue
 from worker.amqp.intake import EventIntake, ForeignQueueIntake
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_NOT_FOUND, AMQP_PRECONDITION_FAILED
 from worker.amqp.topology import DeclarationStatus, inspect_declaration
 from worker.component import Component
+from worker.consumer.database_outage import DatabaseOutage
 from worker.consumer.takeover import (
     BROKER_REQUEUE_WAIT_SECONDS,
     POLL_INTERVAL_SECONDS,
@@ -24,6 +26,8 @@ from worker.runtime.activity import Activity
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
+
+DATABASE_RETRY_SECONDS = 2.0
 
 _STATE_BY_REPLY_CODE: dict[int | None, ForeignQueueState] = {
     AMQP_NOT_FOUND: ForeignQueueState.MISSING,
@@ -44,13 +48,17 @@ class ForeignQueue:
     loss_event = "cannot read a foreign queue"
     awaits_bindings = False
 
-    def __init__(self, component: Component, name: str, activity: Activity) -> None:
+    def __init__(
+        self, component: Component, name: str, activity: Activity, outage: DatabaseOutage
+    ) -> None:
         self.name = name
         self.report = ForeignQueueReport(name)
         self._settings = component.settings
         self._database = component.database
         self._activity = activity
+        self._outage = outage
         self._logged = LoggedErrors()
+        self._may_count_lost_consumer = False
         self._poll_at = 0.0
         self._free_since: float | None = None
         self._occupied_since: float | None = None
@@ -73,11 +81,14 @@ class ForeignQueue:
         if status.exists is False:
             raise BrokerUnavailable("the queue is missing; its owner declares it", AMQP_NOT_FOUND)
         may_subscribe = self._has_waited_out_consumer() if status.consumers else self._stays_free()
-        return self._subscribe(broker, status) if may_subscribe else None
+        if not (may_subscribe and self._can_store_suspects()):
+            return None
+        return self._subscribe(broker, status)
 
     def note_drained(self, broker: Broker) -> None:
         """Tell the successor that any consumer which it counts will be somebody else's."""
-        if inspect_declaration(broker, foreign_queue(self.name)).consumers == 1:
+        is_alone = inspect_declaration(broker, foreign_queue(self.name)).consumers == 1
+        if is_alone or not self._may_count_lost_consumer:
             self.report = self.report._replace(has_left=True)
 
     def note_error(self, error: BrokerUnavailable) -> None:
@@ -110,10 +121,21 @@ class ForeignQueue:
         limit = max_wait_seconds(Occupancy.HAS_CONSUMER, self._settings.heartbeat)
         if monotonic() - self._occupied_since <= limit:
             return False
+        if self._may_count_predecessor():
+            return True
         self._occupied_since = monotonic()
-        if not self._may_count_predecessor():
+        return False
+
+    def _can_store_suspects(self) -> bool:
+        """Test the database. Messages that came in an outage might go back to be dropped."""
+        if self._outage.seconds:
             return False
-        self._warn_once("another consumer stays on the queue: the order is not certain")
+        try:
+            check_database_writable(self._database)
+        except PersistenceError as error:  # If commands meet it too, they report the outage.
+            self._warn_once("a foreign queue waits for the database", error=str(error))
+            self._poll_at = monotonic() + DATABASE_RETRY_SECONDS
+            return False
         return True
 
     def _may_count_predecessor(self) -> bool:
@@ -127,9 +149,12 @@ class ForeignQueue:
         return last is not None and not last.has_left
 
     def _subscribe(self, broker: Broker, status: DeclarationStatus) -> EventIntake:
+        self._may_count_lost_consumer = self._may_count_predecessor()
         now = self._database.last_known_time().timestamp()
         ready_count = status.messages if status.exists else None
         intake = ForeignQueueIntake(broker, self.name, self._settings.prefetch_count, ready_count)
+        if status.consumers:
+            self._warn_once("another consumer stays on the queue: the order is not certain")
         if ready_count is None:
             self._warn_once("cannot count the queue's consumers: the order is not certain")
         self._logged.clear()
@@ -142,6 +167,6 @@ class ForeignQueue:
             self.report = self.report._replace(state=state)
             self._activity.request_report()
 
-    def _warn_once(self, event: str) -> None:
+    def _warn_once(self, event: str, **fields: str) -> None:
         if self._logged.add_if_new(event):
-            log.warning(event, queue=self.name)
+            log.warning(event, queue=self.name, **fields)

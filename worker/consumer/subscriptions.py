@@ -154,9 +154,9 @@ class QueueReader:
                 self._try_to_read()
             if self._batcher is not None and monotonic() >= self._retry_batch_at:
                 result = self._run_batch(self._batcher)
-        # A crash would double each batch whose acknowledgement has not reached the queue.
-        if any(item.has_random_id for item, _ in result.settled):
-            self.flush_acknowledgements()
+            # A crash would double each batch whose acknowledgement has not reached the queue.
+            if self._intake is not None and any(item.has_random_id for item, _ in result.settled):
+                self._intake.await_acknowledgements()
         return result
 
     def stop(self) -> None:
@@ -166,17 +166,11 @@ class QueueReader:
             if self._intake is not None:
                 self._intake.stop(cancel=not self._settings.keeps_order)
 
-    def flush_acknowledgements(self) -> None:
-        """Wait until the queue has received all acknowledgements."""
-        with self._connection.handling_loss():
-            if self._intake is not None:
-                self._intake.flush_acknowledgements()
-
     def finish_draining(self) -> None:
-        """Flush the last acknowledgements of an orderly stop."""
-        self.flush_acknowledgements()
+        """Wait until the queue has received the last acknowledgements of an orderly stop."""
         with self._connection.handling_loss():
             if self._intake is not None and (broker := self._connection.poll(self._main)):
+                self._intake.flush_acknowledgements()
                 self._queue.note_drained(broker)
 
     def close(self) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
-from persistence.search.text_search import decompressed
+from persistence.search.text_search import decompress
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FromEvent
 from schemas.codec import uuid_or_none
@@ -127,7 +127,7 @@ def is_event_naming(
     envelope = envelope_of(event)
     values = [*named_values("", envelope.headers)]
     values += named_values("", envelope.routing_key.split("."))
-    body = decompressed(stored.body)
+    body = decompress(stored.body) or stored.body
     for parse in (parse_foreign_json_body, parse_foreign_json_array):
         with suppress(Undecodable):  # A body that is no JSON has no fields.
             values += named_values("", parse(body))

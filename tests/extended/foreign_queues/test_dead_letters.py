@@ -133,8 +133,11 @@ def test_the_replay_of_a_message_that_still_crashes_is_refused(carrier):
         lambda name: gzip.compress(json.dumps({"name": name, "zoëy": 1}).encode()),
         lambda name: zlib.compress(json.dumps([{"name": name}] * 9).encode()),
         lambda name: f"<a>{name}</a>".encode("ascii", "xmlcharrefreplace"),
+        lambda name: gzip.compress(b"first") + gzip.compress(name.encode() * 9),
+        lambda name: gzip.compress(name.encode() * 9)[:-8] + bytes(8),
+        lambda name: b"\x1f\x8b\x08\x08" + bytes(6) + name.encode() + b"\0" + BRNO[10:],
     ],
-    ids=["gzip", "zlib", "xml"],
+    ids=["gzip", "zlib", "xml", "second member", "wrong checksum", "file name"],
 )
 def test_forget_finds_a_person_in_other_formats(carrier, encode):
     carrier.deliver(encode("Zoë Adler"))

@@ -4,7 +4,9 @@ import json
 import re
 import shlex
 import signal
+from contextlib import ExitStack
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -190,9 +192,9 @@ def test_a_counted_consumer_is_waited_out_only_if_it_may_be_the_predecessor(owne
     quick = {"AMQP_URL": f"{owner.system.amqp_url}?heartbeat=2"}
     predecessor = owner.consume(**quick)
     wait_for(lambda: diagnosed(read_settings(), "foreign-queue-read", owner.old), "its report")
-    predecessor.signal(number)
-    predecessor.wait()
     with owner.old_consumer(owner.old):
+        predecessor.signal(number)
+        predecessor.wait()
         successor = owner.consume(**quick)
         successor.wait_for_log(WAITING)
         if number == signal.SIGKILL:
@@ -208,3 +210,49 @@ def test_a_user_who_may_only_read_takes_over_2000_messages(owner, managed_broker
     owner.declare(arguments)
     url = user_who_reads(managed_broker, owner, owner.old, owner.plain)
     take_over_through_kills_and_stops(owner, total=2000, rounds=2, AMQP_URL=url)
+
+
+def test_redelivered_messages_stay_in_the_queue_while_they_could_not_be_stored(owner):
+    owner.declare(QUORUM | {"x-delivery-limit": 1})
+    sent = owner.fill(owner.old, 40)
+    with ExitStack() as lock:
+        with owner.old_consumer(owner.old, held_count=40):
+            consumer = owner.consume()
+            consumer.wait_for_log(WAITING)
+            owner.wait_until_read(owner.plain)
+            lock.enter_context(owner.system.locked("outbox"))
+        consumer.wait_for_log("a foreign queue waits for the database")
+        assert owner.consumer_count(owner.old) == 0
+    wait_for(lambda: owner.places() == sent, "all messages")
+
+
+def test_counted_messages_that_never_come_do_not_stop_commands(owner):
+    owner.declare(CLASSIC)
+    owner.send(owner.old, "first")
+    for _ in range(500):
+        owner.send(owner.old, "expired", expiration="1")
+    wait_for(lambda: owner.system.waiting(owner.old) == 501, "their count")
+    owner.consume()
+    owner.wait_until_read(owner.old)
+    owner.system.sender().send([create()])
+
+    def keep_sending():
+        owner.send(owner.old, "new")
+        return owner.system.count("inbox", "type = 'thing.Create'")
+
+    wait_for(keep_sending, "the command", 30, every=0.2)
+
+
+@pytest.mark.long
+def test_large_messages_without_ids_neither_fill_the_memory_nor_cost_the_connection(owner):
+    owner.declare(CLASSIC)
+    for number in range(1000):
+        body = json.dumps({"journey": 1, "place": str(number), "padding": "x" * 500_000})
+        owner.channel.basic_publish("", owner.plain, body)
+    wait_for(lambda: owner.system.waiting(owner.plain) == 1000, "all messages")
+    consumer = owner.consume()
+    wait_for(lambda: owner.place_count() >= 1000, "their commands", 240)
+    status = Path(f"/proc/{consumer.pid}/status").read_text()
+    assert int(re.search(r"VmHWM:\s*(\d+)", status)[1]) < 350_000
+    assert owner.places() == {1: [str(number) for number in range(1000)]}
+    assert "cannot read" not in consumer.log()

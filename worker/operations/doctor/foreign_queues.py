@@ -111,15 +111,18 @@ def _explain_state(
                 "foreign-queue-missing",
                 f"{subject} is missing. Messages that are published meanwhile are lost.",
                 f"Have its owner declare and bind {name!r}. If that was the consumer which this"
-                f" component replaces, do it in ON_START, and restart. {_THEN_IT_IS_READ} If the"
-                " queue has never existed, check its name in the subscription.",
+                " component replaces, do it in ON_START. Before you restart, grant the"
+                " permissions for that: configure and write on the queue, and read on its exchange."
+                f" {_THEN_IT_IS_READ} If the queue has never existed, check its name in the"
+                " subscription.",
             )
         case ForeignQueueState.FORBIDDEN:
             finding = check.wrong(
                 "foreign-queue-forbidden",
                 f"{subject} is forbidden. The consumer may not read it.{ready}",
                 f"Grant the consumer's user the read permission on {name!r}. If that is the user of"
-                f" AMQP_URL: {rabbitmqctl_set_permissions_command(settings, sources)}",
+                " AMQP_URL, and needs nothing for ON_START or another program, replace all its"
+                f" permissions: {rabbitmqctl_set_permissions_command(settings, sources)}",
             )
         case ForeignQueueState.STREAM:
             finding = check.wrong(
@@ -145,7 +148,8 @@ def _explain_state(
             finding = check.warning(
                 "foreign-queue-connecting",
                 f"{subject} is not read yet. The consumer is taking it over.{ready}",
-                f"Wait a few seconds for {name!r}, and run the doctor again.",
+                f"Wait a few seconds for {name!r}, and run the doctor again. If it stays so, see"
+                " the consumer's log.",
             )
         case _:
             finding = check.wrong(

@@ -1,6 +1,7 @@
 """When a consumer subscribes to a foreign queue, with a clock and a broker that tests control."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 from uuid import uuid4
 
 import pytest
@@ -18,6 +19,7 @@ from worker.consumer import foreign_queue
 from worker.runtime.activity import Activity
 
 FOR_EVER = 1000
+NO_OUTAGE = SimpleNamespace(seconds=0)
 
 
 @pytest.fixture
@@ -27,12 +29,12 @@ def subscribe(sqlite, monkeypatch):
     monkeypatch.setattr(foreign_queue, "monotonic", lambda: clock[0])
     monkeypatch.setattr(foreign_queue, "ForeignQueueIntake", lambda *arguments: arguments)
 
-    def wait(count_at, exists=True):
+    def wait(count_at, exists=True, outage=NO_OUTAGE):
         def inspect(_broker, queue):
             return DeclarationStatus(queue, exists, 0, count_at(clock[0]))
 
         monkeypatch.setattr(foreign_queue, "inspect_declaration", inspect)
-        queue = foreign_queue.ForeignQueue(component(sqlite), "old", Activity())
+        queue = foreign_queue.ForeignQueue(component(sqlite), "old", Activity(), outage)
         with capture_logs() as logs:
             while clock[0] < FOR_EVER and not queue.subscribe_if_free(None):
                 clock[0] += 0.25
@@ -45,6 +47,10 @@ def test_the_two_seconds_begin_again_with_each_consumer(subscribe):
     seconds, logged = subscribe(lambda now: int(now < 5 or 6 <= now < 7))
     assert seconds == 9
     assert logged == "waiting until the queue's other consumer stops"
+
+
+def test_nothing_is_taken_in_an_outage(subscribe):
+    assert subscribe(lambda _: 0, outage=SimpleNamespace(seconds=1)) == (FOR_EVER, "")
 
 
 def test_without_the_right_to_count_it_warns_and_subscribes(subscribe):

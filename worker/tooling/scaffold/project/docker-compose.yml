@@ -98,7 +98,8 @@ configs:
   #   {"name": "component_tasks", "password": "${BROKER_TASKS_PASSWORD}", "tags": ""},
   #   {"user": "component_tasks", "vhost": "/", "configure": "^$$", "write": "^amq\\.default$$", "read": "^$$"},
   # For a subscription, add its exchange or its foreign queue to "read" of the user `component`, as in
-  # `…(\\.lock)?)$$|^wallet\\.bookings$$`. It needs no other right on a foreign queue.
+  # `…(\\.lock)?)$$|^wallet\\.bookings$$`. If ON_START declares and binds that queue, add it to "configure"
+  # and "write" too, and its exchange to "read".
   broker-users: # `operator` is the login for people who run `shop send` or `shop watch`
     content: |
       {"vhosts": [{"name": "/"}],
