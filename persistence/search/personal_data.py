@@ -181,4 +181,5 @@ def _as_stored(key: sa.Column[Any]) -> sa.ColumnElement[Any]:
 def _as_text_or_bytes(column: sa.Column[Any], dialect_name: str) -> sa.ColumnElement[Any]:
     if isinstance(type_in_database(column.type, dialect_name), _BINARY_TYPES):
         return sa.type_coerce(column, sa.LargeBinary).label(column.key)
-    return sa.cast(column, sa.Text).label(column.key)
+    # Without its type, because SQLite's checks of decimals and durations refuse a cast.
+    return sa.cast(sa.type_coerce(column, sa.types.NULLTYPE), sa.Text).label(column.key)

@@ -118,6 +118,7 @@ def tables_with(database: Database, text: str) -> set[str]:
     ("empty_database_url", "order_count", "text_count"),
     [
         ("postgresql", 100, 5),
+        ("sqlite", 100, 1),
         pytest.param("postgresql", 10_000, len(NAMES), marks=LONG),
         pytest.param("sqlite", 10_000, len(NAMES), marks=LONG),
     ],
