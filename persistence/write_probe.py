@@ -9,8 +9,9 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox.store import relay_lock_and_channel_name
-from persistence.stored_messages import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.kinds import NewWaitingCommand
 
 PROBE_LOCK_TIMEOUT_SECONDS = 0.5
 
@@ -39,3 +40,13 @@ def check_database_writable(database: Database) -> None:
                 select(write_to_wal, func.pg_notify(relay_lock_and_channel_name(""), ""))
             )
         unit.commit()
+
+
+def check_waiting_commands_writable(database: Database) -> None:
+    """Check what `check_database_writable` does, and that a waiting command can be stored."""
+    with UnitOfWork(database, "") as unit:
+        unit.set_lock_timeout(PROBE_LOCK_TIMEOUT_SECONDS)
+        command = NewWaitingCommand(StoredCommand(b"", {}), uuid4(), 1)
+        unit.waiting.schedule(command, None, database.now())
+        unit.write()
+    check_database_writable(database)

@@ -38,6 +38,7 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 # The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
 _GZIP_PREFIX = b"\x1f\x8b"
+_MAX_GZIP_HEADER_BYTES = 512  # enough for the name of a file
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
@@ -184,6 +185,7 @@ class ColumnTextSearch(NamedTuple):
             # This format has a backslash for each backslash, NUL and byte that is not ASCII.
             escaped = sa.func.encode(data, "escape", type_=sa.Text)
             conditions.append(sa.func.strpos(escaped, "\\") > 0)
+            conditions.append(sa.func.strpos(escaped, "&#") > 0)
             conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
         return sa.or_(*conditions)
 
@@ -203,15 +205,16 @@ class ColumnTextSearch(NamedTuple):
 
 
 def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
-    """Return a value, and its content if it is compressed. The header of gzip has text, too."""
+    """Return a value itself, or else the header and the content of a compressed one."""
     content = decompress(value) if isinstance(value, bytes) else b""
-    return (value, content) if content else (value,)
+    # The compressed bytes would contain a short name by chance.
+    return (value[:_MAX_GZIP_HEADER_BYTES], content) if content else (value,)
 
 
 def decompress(value: bytes) -> bytes:
     """Return the beginning of what gzip or zlib has compressed; nothing for any other value."""
     content = bytearray()
-    # The value may be damaged, or only begin like a compressed one. What was read still counts.
+    # The value may be damaged, or only begin like a compressed one. Of gzip, what was read stays.
     with suppress(BadGzipFile, EOFError, zlib.error):
         if value.startswith(_ZLIB_PREFIXES):
             content += zlib.decompressobj().decompress(value, MAX_DECOMPRESSED_BYTES)

@@ -38,7 +38,7 @@ def test_messages_that_end_the_process_lose_no_other_at_a_delivery_limit_of_1(ow
     owner.declare(QUORUM | {"x-delivery-limit": 1})
     places = [str(number) for number in range(150)]
     # The second is delivered for the first time right behind those that the first brings back.
-    for place in [*places[:10], first, *places[10:60], second, *places[60:]]:
+    for place in [*places[:10], first, *places[10:51], second, *places[51:]]:
         owner.send(owner.old, place, journey=1 if place.isdigit() else 2)
     wait_for(lambda: owner.system.waiting(owner.old) == 152, "all messages")
 
@@ -46,7 +46,7 @@ def test_messages_that_end_the_process_lose_no_other_at_a_delivery_limit_of_1(ow
         return owner.system.count("dead_letters") == 2 and owner.place_count() == len(places)
 
     crash_count = 0
-    settings = {"BATCH_SIZE": "30", "PREFETCH_COUNT": "50", "MAX_ATTEMPTS": "2"}
+    settings = {"BATCH_SIZE": "15", "PREFETCH_COUNT": "50", "MAX_ATTEMPTS": "2"}
     while not has_ended():
         assert crash_count < 10
         consumer = owner.consume(**settings, RETRY_DELAYS="0.05")

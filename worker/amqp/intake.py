@@ -192,8 +192,13 @@ class Intake:
 
 
 class EventIntake(Intake):
-    """An intake whose messages are foreign events, never commands."""
+    """An intake whose messages are foreign events, never commands.
 
+    Attributes:
+        has_been_alone: The broker is known to have counted this consumer, and no other.
+    """
+
+    has_been_alone = False
     _foreign_queue: str | None = None
     _is_receipt_requested = False
 
@@ -266,6 +271,8 @@ class ForeignQueueIntake(EventIntake):
         self._last_suspect_tag = 0
         super().__init__(broker, queue, prefetch)
         self._subscribed_at = monotonic()
+        # The count before subscribing proves less: a queue without a leader reports no consumers.
+        self._request_receipt(lambda _frame: None)
 
     @property
     def awaits_first_deliveries(self) -> bool:
@@ -298,8 +305,12 @@ class ForeignQueueIntake(EventIntake):
         return [] if self.awaits_first_deliveries else super().take(max_count)
 
     def _request_receipt(self, callback: Callable[[Any], None]) -> None:
+        def note_count(frame: Any) -> None:
+            self.has_been_alone |= frame.method.consumer_count == 1
+            callback(frame)
+
         if self._may_count:
-            super()._request_receipt(callback)
+            super()._request_receipt(note_count)
         else:  # The channel, at least, has passed on all before it when it answers.
             self._channel.basic_qos(prefetch_count=self._prefetch, callback=callback)
 

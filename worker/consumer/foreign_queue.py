@@ -8,7 +8,7 @@ from time import monotonic
 from persistence.engine.errors import PersistenceError
 from persistence.processes import reports
 from persistence.processes.reports import ForeignQueueReport, ForeignQueueState
-from persistence.write_probe import check_database_writable
+from persistence.write_probe import check_waiting_commands_writable
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_queue
 from worker.amqp.intake import EventIntake, ForeignQueueIntake
@@ -58,7 +58,6 @@ class ForeignQueue:
         self._activity = activity
         self._outage = outage
         self._logged = LoggedErrors()
-        self._may_count_lost_consumer = False
         self._poll_at = 0.0
         self._free_since: float | None = None
         self._occupied_since: float | None = None
@@ -85,10 +84,9 @@ class ForeignQueue:
             return None
         return self._subscribe(broker, status)
 
-    def note_drained(self, broker: Broker) -> None:
+    def note_drained(self, intake: EventIntake) -> None:
         """Tell the successor that any consumer which it counts will be somebody else's."""
-        is_alone = inspect_declaration(broker, foreign_queue(self.name)).consumers == 1
-        if is_alone or not self._may_count_lost_consumer:
+        if intake.has_been_alone:
             self.report = self.report._replace(has_left=True)
 
     def note_error(self, error: BrokerUnavailable) -> None:
@@ -107,6 +105,8 @@ class ForeignQueue:
     def _stays_free(self) -> bool:
         """Note that no consumer is counted. One that has cancelled may still hold messages."""
         self._occupied_since = None
+        if self.report.state == ForeignQueueState.OCCUPIED:
+            self._set_state(ForeignQueueState.CONNECTING)
         if self._free_since is None:
             self._free_since = monotonic()
         return monotonic() - self._free_since >= BROKER_REQUEUE_WAIT_SECONDS
@@ -131,7 +131,7 @@ class ForeignQueue:
         if self._outage.seconds:
             return False
         try:
-            check_database_writable(self._database)
+            check_waiting_commands_writable(self._database)
         except PersistenceError as error:  # If commands meet it too, they report the outage.
             self._warn_once("a foreign queue waits for the database", error=str(error))
             self._poll_at = monotonic() + DATABASE_RETRY_SECONDS
@@ -149,7 +149,6 @@ class ForeignQueue:
         return last is not None and not last.has_left
 
     def _subscribe(self, broker: Broker, status: DeclarationStatus) -> EventIntake:
-        self._may_count_lost_consumer = self._may_count_predecessor()
         now = self._database.last_known_time().timestamp()
         ready_count = status.messages if status.exists else None
         intake = ForeignQueueIntake(broker, self.name, self._settings.prefetch_count, ready_count)

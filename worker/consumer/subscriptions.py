@@ -55,7 +55,7 @@ class EventQueue(Protocol):
     def subscribe_if_free(self, broker: Broker) -> EventIntake | None:
         """Subscribe, unless another consumer may still hold messages. Never wait for that."""
 
-    def note_drained(self, broker: Broker) -> None:
+    def note_drained(self, intake: EventIntake) -> None:
         """Note that all events are acknowledged, and that the connection is about to be dropped."""
 
     def note_error(self, error: BrokerUnavailable) -> None:
@@ -169,9 +169,9 @@ class QueueReader:
     def finish_draining(self) -> None:
         """Wait until the queue has received the last acknowledgements of an orderly stop."""
         with self._connection.handling_loss():
-            if self._intake is not None and (broker := self._connection.poll(self._main)):
+            if self._intake is not None:
                 self._intake.flush_acknowledgements()
-                self._queue.note_drained(broker)
+                self._queue.note_drained(self._intake)
 
     def close(self) -> None:
         """Leave the queue. Unacknowledged events return to it."""
@@ -274,7 +274,7 @@ class OwnQueue:
             return None
         return EventIntake(broker, self.name, self._settings.prefetch_count)
 
-    def note_drained(self, broker: Broker) -> None:
+    def note_drained(self, intake: EventIntake) -> None:
         """Do nothing: the token tells the successor."""
 
     def note_error(self, error: BrokerUnavailable) -> None:

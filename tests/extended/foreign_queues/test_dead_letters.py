@@ -5,6 +5,7 @@ import json
 import os
 import signal
 import zlib
+from random import Random
 
 import pytest
 
@@ -144,6 +145,14 @@ def test_forget_finds_a_person_in_other_formats(carrier, encode):
     other_id = carrier.deliver(encode("Zoë Berger"))
     run("forget", "zoë adler", "--yes")
     assert [str(letter["id"]) for letter in as_json("dead", "list")] == [other_id]
+
+
+def test_forget_finds_no_name_in_compressed_bytes(carrier):
+    texts = (Random(seed).randbytes(200_000).hex() for seed in range(200))
+    bodies = (gzip.compress(text.encode(), mtime=0) for text in texts)
+    carrier.deliver(next(body for body in bodies if b"max" in body.lower()))
+    run("forget", "Max", "--yes")
+    assert as_json("dead", "list")
 
 
 def test_forget_finds_an_aggregate_in_a_compressed_array(carrier):

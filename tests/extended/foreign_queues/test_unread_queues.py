@@ -4,10 +4,10 @@ import json
 import re
 import shlex
 import signal
-from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 
+import psycopg
 import pytest
 
 from persistence.engine.database import Database
@@ -190,8 +190,12 @@ def test_neither_a_reply_nor_a_republished_event_goes_into_a_queue_that_is_read(
 def test_a_counted_consumer_is_waited_out_only_if_it_may_be_the_predecessor(owner, number):
     owner.declare(CLASSIC)
     quick = {"AMQP_URL": f"{owner.system.amqp_url}?heartbeat=2"}
-    predecessor = owner.consume(**quick)
-    wait_for(lambda: diagnosed(read_settings(), "foreign-queue-read", owner.old), "its report")
+    for is_killed in (True, False):  # An earlier kill does not count.
+        predecessor = owner.consume(**quick)
+        owner.wait_until_read(owner.old)
+        wait_for(lambda: diagnosed(read_settings(), "foreign-queue-read", owner.old), "its report")
+        if is_killed:
+            predecessor.signal(signal.SIGKILL)
     with owner.old_consumer(owner.old):
         predecessor.signal(number)
         predecessor.wait()
@@ -212,15 +216,16 @@ def test_a_user_who_may_only_read_takes_over_2000_messages(owner, managed_broker
     take_over_through_kills_and_stops(owner, total=2000, rounds=2, AMQP_URL=url)
 
 
-def test_redelivered_messages_stay_in_the_queue_while_they_could_not_be_stored(owner):
+@pytest.mark.parametrize("table", ["retries", pytest.param("outbox", marks=pytest.mark.long)])
+def test_redelivered_messages_stay_in_the_queue_while_they_could_not_be_stored(owner, table):
     owner.declare(QUORUM | {"x-delivery-limit": 1})
     sent = owner.fill(owner.old, 40)
-    with ExitStack() as lock:
+    with psycopg.connect(owner.system.database_url.replace("+psycopg", "")) as lock:
         with owner.old_consumer(owner.old, held_count=40):
             consumer = owner.consume()
             consumer.wait_for_log(WAITING)
             owner.wait_until_read(owner.plain)
-            lock.enter_context(owner.system.locked("outbox"))
+            lock.execute(f"LOCK TABLE {table} IN SHARE MODE")
         consumer.wait_for_log("a foreign queue waits for the database")
         assert owner.consumer_count(owner.old) == 0
     wait_for(lambda: owner.places() == sent, "all messages")
