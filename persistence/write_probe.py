@@ -43,7 +43,7 @@ def check_database_writable(database: Database) -> None:
 
 
 def check_waiting_commands_writable(database: Database) -> None:
-    """Check what `check_database_writable` does, and that a waiting command can be stored."""
+    """Check that the database is writable, and that it can also store a waiting command."""
     with UnitOfWork(database, "") as unit:
         unit.set_lock_timeout(PROBE_LOCK_TIMEOUT_SECONDS)
         command = NewWaitingCommand(StoredCommand(b"", {}), uuid4(), 1)

@@ -38,7 +38,8 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 # The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
 _GZIP_PREFIX = b"\x1f\x8b"
-_MAX_GZIP_HEADER_BYTES = 512  # enough for the name of a file
+_GZIP_HEADER_BYTES = 10
+_GZIP_FILE_NAME_FLAG = 8
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
@@ -77,13 +78,9 @@ class TextSearch:
 
     def is_in(self, *values: str | bytes | None) -> bool:
         """Return whether any of the values contains the search text."""
-        return any(
-            reading.pattern.search(reading.folded)
-            for value in values
-            if value is not None
-            for form in with_decompressed(value)
-            for reading in self.readings(form)
-        )
+        forms = (form for value in values if value is not None for form in with_decompressed(value))
+        readings = (reading for form in forms for reading in self.readings(form))
+        return any(reading.pattern.search(reading.folded) for reading in readings)
 
     def readings(self, value: str | bytes) -> Iterator[Reading]:
         """Yield each plausible reading of a value, unless none of them can match."""
@@ -205,16 +202,20 @@ class ColumnTextSearch(NamedTuple):
 
 
 def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
-    """Return a value itself, or else the header and the content of a compressed one."""
-    content = decompress(value) if isinstance(value, bytes) else b""
-    # The compressed bytes would contain a short name by chance.
-    return (value[:_MAX_GZIP_HEADER_BYTES], content) if content else (value,)
+    """Return a value itself, or else the content of a compressed one and the name of its file."""
+    if isinstance(value, str) or not (content := decompress(value)):
+        return (value,)
+    # The compressed bytes are left out, because they can contain a short name by chance.
+    if value.startswith(_GZIP_PREFIX) and value[3] & _GZIP_FILE_NAME_FLAG:
+        file_name, _, _ = value[_GZIP_HEADER_BYTES:].partition(b"\0")
+        return content, file_name
+    return (content,)
 
 
 def decompress(value: bytes) -> bytes:
-    """Return the beginning of what gzip or zlib has compressed; nothing for any other value."""
+    """Return the first megabytes of a value in gzip or zlib; nothing for any other value."""
     content = bytearray()
-    # The value may be damaged, or only begin like a compressed one. Of gzip, what was read stays.
+    # The value may be damaged, or only begin like a compressed one. The pieces read so far stay.
     with suppress(BadGzipFile, EOFError, zlib.error):
         if value.startswith(_ZLIB_PREFIXES):
             content += zlib.decompressobj().decompress(value, MAX_DECOMPRESSED_BYTES)

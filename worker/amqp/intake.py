@@ -19,9 +19,9 @@ MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
 REDELIVERIES_UNTIL_SUSPECTED_POISON = 2
 # Messages that were counted in a queue may never arrive: they expire, or go to another consumer.
 FIRST_DELIVERIES_WAIT_SECONDS = 1.0
-# The broker's answer comes behind the deliveries that are on their way, which may be gigabytes.
-MAX_ACKNOWLEDGEMENT_WAIT_SECONDS = 2.0
-MAX_BYTES_HELD_IN_ACKNOWLEDGEMENT_WAIT = 8 * MAX_BATCH_BYTES
+# A receipt comes behind the deliveries that are on their way, which may be gigabytes.
+MAX_BYTES_READ_BEFORE_RECEIPT = 8 * MAX_BATCH_BYTES
+RECEIPT_WAIT_SECONDS = 0.05  # at a time, because commands wait meanwhile
 
 
 class Delivery(NamedTuple):
@@ -200,7 +200,7 @@ class EventIntake(Intake):
 
     has_been_alone = False
     _foreign_queue: str | None = None
-    _is_receipt_requested = False
+    _due_receipt_count = 0
 
     @property
     def awaits_first_deliveries(self) -> bool:
@@ -221,21 +221,24 @@ class EventIntake(Intake):
             previous_count = len(self)
             self._broker.step()
 
-    def await_acknowledgements(self) -> None:
-        """Send the acknowledgements, and wait for the queue as long as time and memory allow."""
-        self._broker.step()
-        if self._is_receipt_requested:  # An earlier wait has given up, and its answer is still due.
-            return
-        self._is_receipt_requested = True
+    def send_acknowledgements(self) -> None:
+        """Send them at once, and ask the queue for a receipt."""
+        self._due_receipt_count += 1
         self._request_receipt(self._on_receipt)
-        deadline = monotonic() + MAX_ACKNOWLEDGEMENT_WAIT_SECONDS
-        while self._is_receipt_requested and monotonic() < deadline:
-            if self.unacknowledged_bytes >= MAX_BYTES_HELD_IN_ACKNOWLEDGEMENT_WAIT:
-                return
-            self._broker.step(max(0.0, deadline - monotonic()))
+        self._broker.step()
+
+    def await_receipt(self) -> bool:
+        """Wait a moment for that receipt. Return False if the next batch has to wait longer."""
+        deadline = monotonic() + RECEIPT_WAIT_SECONDS
+        while self._due_receipt_count and self.unacknowledged_bytes < MAX_BYTES_READ_BEFORE_RECEIPT:
+            remaining_seconds = deadline - monotonic()
+            if remaining_seconds <= 0:
+                return False
+            self._broker.step(remaining_seconds)
+        return True
 
     def _on_receipt(self, _frame: object) -> None:
-        self._is_receipt_requested = False
+        self._due_receipt_count -= 1
 
     def _add_envelope(
         self, message: ReceivedMessage, method: Any, properties: BasicProperties

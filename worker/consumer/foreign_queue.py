@@ -42,7 +42,7 @@ class ForeignQueue:
     on counting the consumer of a lost node.
 
     Attributes:
-        report: What other threads and processes know of the queue. It is replaced as a whole.
+        report: The queue's state, for other threads and processes. It is replaced as a whole.
     """
 
     loss_event = "cannot read a foreign queue"

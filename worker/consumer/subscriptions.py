@@ -40,7 +40,7 @@ class EventQueue(Protocol):
     """A queue with foreign events. Its methods that take a connection may raise its loss."""
 
     name: str
-    loss_event: str  # what is logged if it cannot be read
+    loss_event: str  # the log event for a queue that cannot be read
     awaits_bindings: bool  # until the first round of bindings has ended, or its connection has
 
     def begin(self) -> None:
@@ -152,11 +152,14 @@ class QueueReader:
         with self._connection.handling_loss():
             if not self._connection.is_stopped:
                 self._try_to_read()
-            if self._batcher is not None and monotonic() >= self._retry_batch_at:
-                result = self._run_batch(self._batcher)
-            # A crash would double each batch whose acknowledgement has not reached the queue.
-            if self._intake is not None and any(item.has_random_id for item, _ in result.settled):
-                self._intake.await_acknowledgements()
+            intake, batcher = self._intake, self._batcher
+            if intake is None or batcher is None or monotonic() < self._retry_batch_at:
+                return result
+            # Without ids, a crash doubles each batch until the queue has its acknowledgement.
+            if intake.await_receipt():
+                result = self._run_batch(batcher)
+            if any(item.has_random_id for item, _ in result.settled):
+                intake.send_acknowledgements()
         return result
 
     def stop(self) -> None:
@@ -169,7 +172,8 @@ class QueueReader:
     def finish_draining(self) -> None:
         """Wait until the queue has received the last acknowledgements of an orderly stop."""
         with self._connection.handling_loss():
-            if self._intake is not None:
+            # The poll raises a loss, after which pika would refuse the channel's use.
+            if self._intake is not None and self._connection.poll(self._main):
                 self._intake.flush_acknowledgements()
                 self._queue.note_drained(self._intake)
 

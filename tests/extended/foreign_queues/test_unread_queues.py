@@ -4,13 +4,16 @@ import json
 import re
 import shlex
 import signal
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
+from urllib.parse import quote
 
 import psycopg
 import pytest
 
 from persistence.engine.database import Database
+from persistence.processes.reports import read_last_reader
 from tests.sample import with_foreign_queues
 from tests.support.command_line import worker
 from tests.support.console import console
@@ -25,6 +28,7 @@ from tests.support.foreign_queues import (
 )
 from tests.support.health import get
 from tests.support.overview import read_tiles
+from tests.support.proxy import Proxy
 from tests.support.system import running_system
 from tests.support.waiting import hold, wait_for
 from worker import NO_ID, Subscription, read_settings
@@ -261,3 +265,44 @@ def test_large_messages_without_ids_neither_fill_the_memory_nor_cost_the_connect
     assert int(re.search(r"VmHWM:\s*(\d+)", status)[1]) < 350_000
     assert owner.places() == {1: [str(number) for number in range(1000)]}
     assert "cannot read" not in consumer.log()
+
+
+def test_without_ids_a_silent_network_doubles_one_batch_at_most(owner, managed_broker):
+    owner.declare(CLASSIC)
+    owner.fill(owner.plain, 1000)
+    with closing(Proxy(managed_broker.node.port)) as proxy:
+        url = f"amqp://guest:guest@127.0.0.1:{proxy.port}/%2F"
+        consumer = owner.consume(AMQP_URL=url, BATCH_SIZE="5")
+        wait_for(owner.place_count, "the first batch", every=0.01)
+        proxy.silent()
+        hold(1)
+        consumer.signal(signal.SIGKILL)
+        consumer.wait()
+    wait_for(lambda: owner.consumer_count(owner.plain) == 0, "the end of its connection")
+    wait_for(lambda: owner.system.waiting(owner.plain), "the rest of the messages")
+    assert 1000 <= owner.place_count() + owner.system.waiting(owner.plain) <= 1005
+
+
+@pytest.mark.long
+def test_a_connection_that_is_lost_in_a_stop_does_not_end_the_stop(owner, managed_broker):
+    def connections():
+        name = f"{owner.system.name} subscriptions"
+        listed = managed_broker.get("connections")
+        return [each["name"] for each in listed if each.get("user_provided_name") == name]
+
+    owner.declare(CLASSIC)
+    consumer = owner.consume()
+    for queue in (owner.old, owner.plain):
+        owner.wait_until_read(queue)
+    wait_for(lambda: len(connections()) == 2, "both connections")
+    consumer.signal(signal.SIGSTOP)
+    consumer.signal(signal.SIGTERM)
+    managed_broker.put(f"connections/{quote(connections()[0])}", {}, "DELETE")
+    hold(1)
+    consumer.signal(signal.SIGCONT)
+
+    assert consumer.wait() == 0
+    with Database(owner.system.database_url) as database:
+        name = owner.system.name
+        last = [read_last_reader(database, name, queue) for queue in (owner.old, owner.plain)]
+    assert sorted(each.has_left for each in last) == [False, True]

@@ -112,7 +112,7 @@ def examine(settings: Settings) -> DoctorReport:
 
 
 def _import_sources_if_possible() -> ForeignSources:
-    """Return what the project's subscriptions read; nothing if it cannot be imported."""
+    """Return the sources of the project's subscriptions; none if it cannot be imported."""
     try:
         return import_definition().foreign_sources
     except Exception:  # A project's module can raise anything. `examine_settings` reports it.

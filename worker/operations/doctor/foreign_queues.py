@@ -38,7 +38,7 @@ _LOST_NODE = (
 
 
 class ForeignQueueStatus(NamedTuple):
-    """What the broker tells of a foreign queue. Only the management API has the `details`."""
+    """The state of a foreign queue on the broker. Only the management API has the `details`."""
 
     queue: DeclarationStatus
     details: QueueDetails | None = None
