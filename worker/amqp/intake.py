@@ -22,6 +22,7 @@ FIRST_DELIVERIES_WAIT_SECONDS = 1.0
 # A receipt comes behind the deliveries that are on their way, which may be gigabytes.
 MAX_BYTES_READ_BEFORE_RECEIPT = 8 * MAX_BATCH_BYTES
 RECEIPT_WAIT_SECONDS = 0.05  # at a time, because commands wait meanwhile
+RECEIPT_OVERDUE_SECONDS = 2.0  # of silence on its connection
 
 
 class Delivery(NamedTuple):
@@ -201,6 +202,7 @@ class EventIntake(Intake):
     has_been_alone = False
     _foreign_queue: str | None = None
     _due_receipt_count = 0
+    _receipt_requested_at = 0.0
 
     @property
     def awaits_first_deliveries(self) -> bool:
@@ -224,18 +226,30 @@ class EventIntake(Intake):
     def send_acknowledgements(self) -> None:
         """Send them at once, and ask the queue for a receipt."""
         self._due_receipt_count += 1
+        self._receipt_requested_at = monotonic()
         self._request_receipt(self._on_receipt)
         self._broker.step()
 
     def await_receipt(self) -> bool:
         """Wait a moment for that receipt. Return False if the next batch has to wait longer."""
         deadline = monotonic() + RECEIPT_WAIT_SECONDS
-        while self._due_receipt_count and self.unacknowledged_bytes < MAX_BYTES_READ_BEFORE_RECEIPT:
+        while self._needs_receipt:
             remaining_seconds = deadline - monotonic()
-            if remaining_seconds <= 0:
+            if remaining_seconds <= 0 or self.is_receipt_overdue:
                 return False
             self._broker.step(remaining_seconds)
         return True
+
+    @property
+    def is_receipt_overdue(self) -> bool:
+        """Whether the next batch waits for a broker that has fallen silent."""
+        silent_since = max(self._receipt_requested_at, self._broker.last_received_at)
+        return self._needs_receipt and monotonic() - silent_since > RECEIPT_OVERDUE_SECONDS
+
+    @property
+    def _needs_receipt(self) -> bool:
+        has_room = self.unacknowledged_bytes < MAX_BYTES_READ_BEFORE_RECEIPT
+        return self._due_receipt_count > 0 and has_room
 
     def _on_receipt(self, _frame: object) -> None:
         self._due_receipt_count -= 1

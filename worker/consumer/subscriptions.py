@@ -114,7 +114,7 @@ class QueueReader:
     def unsettled(self) -> bool:
         """Whether events have been delivered that can be settled now."""
         batcher = self._batcher
-        if batcher is None or monotonic() < self._retry_batch_at:
+        if batcher is None or monotonic() < self._retry_batch_at or self._is_receipt_overdue:
             return False
         return batcher.unsettled and not batcher.is_blocked_by_locked_tables
 
@@ -138,9 +138,13 @@ class QueueReader:
         until_reconnect = self._connection.seconds_until_reconnect
         if until_reconnect is not None:
             return until_reconnect
-        if self._batcher is None:
+        if self._batcher is None or self._is_receipt_overdue:
             return POLL_INTERVAL_SECONDS
         return max(self._batcher.seconds_until_work, self._retry_batch_at - monotonic())
+
+    @property
+    def _is_receipt_overdue(self) -> bool:
+        return self._intake is not None and self._intake.is_receipt_overdue
 
     def step(self) -> BatchResult:
         """Tend the connection, and run the next batch of events.

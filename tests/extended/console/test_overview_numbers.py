@@ -160,12 +160,16 @@ def test_the_tiles_name_only_codes_that_exist():
 
 
 @pytest.mark.parametrize(
-    ("title", "file", "others"),
+    ("title", "files", "others"),
     [
-        ("Tasks", "tasks.py", {"schedule-failed", "schedule-last-run", "schedule-next-run"}),
-        ("Subscribed events", "subscriptions.py", {"events-ready"}),
+        ("Tasks", ["tasks.py"], {"schedule-failed", "schedule-last-run", "schedule-next-run"}),
+        (
+            "Subscribed events",
+            ["subscriptions.py", "foreign_queues.py"],
+            {"events-ready", "dead-letter-exchange", "delivery-limit"},
+        ),
     ],
 )
-def test_a_tile_has_all_problems_of_its_subject_and_no_other(title, file, others):
+def test_a_tile_has_all_problems_of_its_subject_and_no_other(title, files, others):
     matched = {code for each in CODES_BY_TITLE[title] for code in fnmatch.filter(CODES, each)}
-    assert matched == codes_in(DOCTOR_FOLDER / file) - others
+    assert matched == {code for file in files for code in codes_in(DOCTOR_FOLDER / file)} - others

@@ -267,20 +267,43 @@ def test_large_messages_without_ids_neither_fill_the_memory_nor_cost_the_connect
     assert "cannot read" not in consumer.log()
 
 
-def test_without_ids_a_silent_network_doubles_one_batch_at_most(owner, managed_broker):
+class MutingProxy(Proxy):
+    """Can silence the connections of subscriptions, while that of commands goes on."""
+
+    def __init__(self, port):
+        self.is_muted = False
+        self._of_subscriptions = set()
+        super().__init__(port)
+
+    def _pass_on(self, source, data):
+        if b" subscriptions" in data:  # the name of the connection
+            self._of_subscriptions |= {source, self._pairs[source]}
+        if not (self.is_muted and source in self._of_subscriptions):
+            super()._pass_on(source, data)
+
+
+@pytest.mark.parametrize("held_count", [pytest.param(1, marks=pytest.mark.long), 1000])
+def test_without_ids_a_silent_connection_doubles_one_batch_and_stops_nothing_else(
+    owner, managed_broker, held_count
+):
+    def taken_count():
+        return owner.system.count("inbox", "type = 'journey.Visit'")
+
     owner.declare(CLASSIC)
     owner.fill(owner.plain, 1000)
-    with closing(Proxy(managed_broker.node.port)) as proxy:
-        url = f"amqp://guest:guest@127.0.0.1:{proxy.port}/%2F"
+    with owner.old_consumer(owner.plain, held_count):
+        pass
+    with closing(MutingProxy(managed_broker.node.port)) as proxy:
+        url = f"amqp://guest:guest@127.0.0.1:{proxy.port}/%2F?heartbeat=600"
         consumer = owner.consume(AMQP_URL=url, BATCH_SIZE="5")
-        wait_for(owner.place_count, "the first batch", every=0.01)
-        proxy.silent()
-        hold(1)
-        consumer.signal(signal.SIGKILL)
-        consumer.wait()
+        wait_for(taken_count, "the first batch", every=0.01)
+        proxy.is_muted = True
+        owner.apply_a_command()
+        assert consumer.stop() == 0
+    assert "the broker does not answer" in consumer.log(), "the stop has come to its last step"
     wait_for(lambda: owner.consumer_count(owner.plain) == 0, "the end of its connection")
     wait_for(lambda: owner.system.waiting(owner.plain), "the rest of the messages")
-    assert 1000 <= owner.place_count() + owner.system.waiting(owner.plain) <= 1005
+    assert 1000 <= taken_count() + owner.system.waiting(owner.plain) <= 1005
 
 
 @pytest.mark.long
