@@ -22,9 +22,10 @@ def owner(system):
         yield owner
 
 
-def test_after_the_old_consumer_each_message_takes_effect_once_and_in_order(owner):
-    owner.declare(QUORUM)
-    take_over_through_kills_and_stops(owner, total=400, rounds=1)
+def test_after_the_old_consumer_each_message_takes_effect_once_and_in_order(either_system):
+    with owner_of(either_system) as owner:
+        owner.declare(QUORUM)
+        take_over_through_kills_and_stops(owner, total=400, rounds=1)
 
 
 @pytest.mark.parametrize(

@@ -351,6 +351,7 @@ class Consumer:
         for reader in self._readers:
             reader.stop()
         sources: list[BatchSource] = [batcher, self._dead_letter_queue, *self._readers]
+        self._pause.wait_for_data(0)  # A receipt that is still in the socket would seem overdue.
         while any(source.unsettled for source in sources):
             self._stop.raise_if_drain_is_over()
             has_settled = [self._run_batch(source) for source in sources]
