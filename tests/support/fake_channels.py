@@ -22,16 +22,16 @@ class FakeConsumingChannel:
     def add_on_cancel_callback(self, callback: Callable[..., None]) -> None:
         self.on_cancel = callback
 
-    def basic_qos(self, prefetch_count: int) -> None:
+    def basic_qos(self, prefetch_count: int, **_: Any) -> None:
         self._calls.append(("qos", prefetch_count))
 
-    def basic_cancel(self, consumer_tag: str) -> None:
+    def basic_cancel(self, consumer_tag: str, **_: Any) -> None:
         self._calls.append(("cancel", consumer_tag))
 
     def basic_ack(self, tag: int, multiple: bool) -> None:
         self._calls.append(("ack up to" if multiple else "ack", tag))
 
-    def queue_declare(self, queue: str, passive: bool) -> None:
+    def queue_declare(self, queue: str, passive: bool, **_: Any) -> None:
         assert passive
         self._calls.append(("ask", queue))
 
@@ -47,7 +47,7 @@ class IntakeHarness:
         broker = SimpleNamespace(
             lost=None,
             channel=lambda: self.channel,
-            call=lambda method, **arguments: method(**arguments),
+            call=lambda method, **arguments: method(**arguments, callback=None),
         )
         broker.count_unread_deliveries = lambda tag: 0
         self.intake = Intake(broker, "q", 7)
