@@ -39,7 +39,9 @@ _EQUIVALENT_CHARACTERS = str.maketrans(
 _INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
 _GZIP_PREFIX = b"\x1f\x8b"
 _GZIP_HEADER_BYTES = 10
-_GZIP_FILE_NAME_FLAG = 8
+_GZIP_EXTRA_FLAG = 4
+_GZIP_TEXT_FLAGS = (8, 16)  # a file name, and a comment
+_GZIP_OR_ZLIB = 32 + zlib.MAX_WBITS
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
@@ -202,14 +204,34 @@ class ColumnTextSearch(NamedTuple):
 
 
 def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
-    """Return a value itself, or else the content of a compressed one and the name of its file."""
+    """Return a value itself, or else the content of a compressed one and its plain parts."""
     if isinstance(value, str) or not (content := decompress(value)):
         return (value,)
     # The compressed bytes are left out, because they can contain a short name by chance.
-    if value.startswith(_GZIP_PREFIX) and value[3] & _GZIP_FILE_NAME_FLAG:
-        file_name, _, _ = value[_GZIP_HEADER_BYTES:].partition(b"\0")
-        return content, file_name
-    return (content,)
+    return content, _optional_gzip_header(value), _plain_end(value)
+
+
+def _optional_gzip_header(value: bytes) -> bytes:
+    """Return the extra field, the file name and the comment of a valid gzip header."""
+    if not value.startswith(_GZIP_PREFIX):
+        return b""
+    flags = value[3]
+    end = _GZIP_HEADER_BYTES
+    if flags & _GZIP_EXTRA_FLAG:
+        end += 2 + int.from_bytes(value[end : end + 2], "little")
+    for flag in _GZIP_TEXT_FLAGS:
+        if flags & flag:
+            end = value.find(b"\0", end) + 1
+    return value[_GZIP_HEADER_BYTES:end]
+
+
+def _plain_end(value: bytes) -> bytes:
+    """Return the bytes behind a compressed stream, unless they are a further gzip member."""
+    stream = zlib.decompressobj(_GZIP_OR_ZLIB)
+    with suppress(zlib.error):  # A damaged stream has no known end.
+        stream.decompress(value, MAX_DECOMPRESSED_BYTES)
+    rest = stream.unused_data
+    return b"" if rest.startswith(_GZIP_PREFIX) else rest
 
 
 def decompress(value: bytes) -> bytes:

@@ -137,8 +137,23 @@ def test_the_replay_of_a_message_that_still_crashes_is_refused(carrier):
         lambda name: gzip.compress(b"first") + gzip.compress(name.encode() * 9),
         lambda name: gzip.compress(name.encode() * 9)[:-8] + bytes(8),
         lambda name: b"\x1f\x8b\x08\x08" + bytes(6) + name.encode() + b"\0" + BRNO[10:],
+        lambda name: (
+            b"\x1f\x8b\x08\x1c" + bytes(6) + b"\2\0\0\0a\0" + name.encode() + b"\0" + BRNO[10:]
+        ),
+        lambda name: BRNO + name.encode(),
+        lambda name: zlib.compress(b"first") + name.encode(),
     ],
-    ids=["gzip", "zlib", "xml", "second member", "wrong checksum", "file name"],
+    ids=[
+        "gzip",
+        "zlib",
+        "xml",
+        "second member",
+        "wrong checksum",
+        "file name",
+        "comment",
+        "behind gzip",
+        "behind zlib",
+    ],
 )
 def test_forget_finds_a_person_in_other_formats(carrier, encode):
     carrier.deliver(encode("Zoë Adler"))

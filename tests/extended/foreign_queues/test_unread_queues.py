@@ -329,3 +329,12 @@ def test_a_connection_that_is_lost_in_a_stop_does_not_end_the_stop(owner, manage
         name = owner.system.name
         last = [read_last_reader(database, name, queue) for queue in (owner.old, owner.plain)]
     assert sorted(each.has_left for each in last) == [False, True]
+
+
+def test_two_senders_may_use_the_same_message_id(owner):
+    owner.declare(CLASSIC)
+    for place, type_ in (("first", "a"), ("repeat", "a"), ("second", "b")):
+        owner.send(owner.old, place, message_id="1", type=type_)
+    owner.consume()
+    wait_for(lambda: "second" in owner.places().get(1, ()), "the last message")
+    assert owner.places() == {1: ["first", "second"]}
