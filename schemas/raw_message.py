@@ -1,4 +1,4 @@
-"""A foreign message whose body nobody has parsed."""
+"""A foreign message with its unparsed body."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, is_dataclass

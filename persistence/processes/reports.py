@@ -101,7 +101,7 @@ class ForeignQueueState(StrEnum):
 
 
 class ForeignQueueReport(NamedTuple):
-    """What one consumer does with a foreign queue.
+    """The state of a foreign queue, as one consumer reports it.
 
     Attributes:
         name: The name of the queue.

@@ -263,7 +263,7 @@ class EventIntake(Intake):
 
 
 class ForeignQueueIntake(EventIntake):
-    """An intake of a queue whose delivery limit may be 1, so that a second crash loses messages.
+    """An intake of a foreign queue. With a delivery limit of 1, a second crash loses messages.
 
     The first redelivery makes a suspect. Those among the first `prefetch` deliveries are taken
     before any other message, whose translation might end the process.

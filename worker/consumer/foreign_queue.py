@@ -1,4 +1,4 @@
-"""Takes over a queue that somebody else declares, and knows why it is not read.
+"""Takes over a foreign queue, and reports the reason while it cannot be read.
 
 Such a queue has no token, so only the broker's count of consumers tells when it is free.
 """
@@ -85,7 +85,7 @@ class ForeignQueue:
         return self._subscribe(broker, status)
 
     def note_drained(self, intake: EventIntake) -> None:
-        """Tell the successor that any consumer which it counts will be somebody else's."""
+        """Report that the broker will count no consumer of this component any more."""
         if intake.has_been_alone:
             self.report = self.report._replace(has_left=True)
 

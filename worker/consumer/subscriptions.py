@@ -66,7 +66,7 @@ class EventQueue(Protocol):
 
 
 class QueueReader:
-    """Reads a queue of events on a connection of its own, whose loss stops no commands.
+    """Reads a queue of events on a connection of its own. Its loss stops no commands.
 
     Nor does a database error that only the events meet, such as a lock on their aggregate's table.
     They stay unacknowledged then, and are tried again after a backoff.

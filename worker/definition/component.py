@@ -109,7 +109,7 @@ class ComponentDefinition:
 
     @property
     def foreign_queues(self) -> list[str]:
-        """The queues that subscriptions read, and that somebody else declares."""
+        """The names of the foreign queues that subscriptions read."""
         return [each.queue for each in self.subscriptions if each.queue]
 
     @property

@@ -59,7 +59,7 @@ _IdOf = Callable[[_EventT], object] | Literal[_NoId.NO_ID] | None
 
 @dataclass
 class _NoFields:
-    """Stands for a `RawMessage`, of whose body the subscription declares no field."""
+    """Gives a subscription to a `RawMessage` a schema without fields."""
 
 
 @dataclass(frozen=True, init=False)
@@ -189,7 +189,7 @@ class Subscription:
         function: Callable[[_EventT], Command | None],
         id: _IdOf[_EventT] = None,
     ) -> "Subscription":
-        """Return an entry that reads a queue which somebody else declares.
+        """Return an entry that reads a queue of another system.
 
         The active consumer reads it on a connection of its own, and needs only the permission to
         read it. It never declares, binds or changes the queue, and subscribes when that has had no

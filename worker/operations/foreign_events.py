@@ -59,7 +59,7 @@ def stored_foreign_event(stored: StoredCommand | DeadLetterView) -> ReceivedMess
 
 
 def is_read_raw(component: Component, letter: DeadLetterView) -> bool:
-    """Tell whether a dead letter holds an event whose function takes a `RawMessage`."""
+    """Tell whether a replay would pass a dead letter to its function as a `RawMessage`."""
     event = stored_foreign_event(letter)
     if event is None or not isinstance(event.origin, FromEvent):
         return False

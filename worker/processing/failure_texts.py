@@ -156,7 +156,7 @@ def build_dead_letter(
 
 
 def _loses_end_of_body(item: DecodedMessage) -> bool:
-    """Tell whether a body is too large to keep. Nobody would resend that of a foreign queue."""
+    """Tell whether a body is too large to keep. A message of a foreign queue is kept whole."""
     origin = item.message.origin
     if isinstance(origin, FromEvent) and origin.queue:
         return False

@@ -188,7 +188,7 @@ def _compare_subscribed_event(
     if old[EVENT_ID_KEY] != new[EVENT_ID_KEY]:
         detail = f"{old[EVENT_ID_KEY]} is now {new[EVENT_ID_KEY]}"
         yield SubscriptionChange("subscription-id-changed", label, detail)
-    if new.get("x-raw"):  # Only its function knows what it reads.
+    if new.get("x-raw"):  # A raw message declares no fields to compare.
         return
     first_detail_by_path: dict[str, str] = {}
     for kind, path, detail in schema_differences(old["payload"], new["payload"], _NO_DEFINITIONS):
