@@ -236,7 +236,7 @@ class Consumer:
 
         Publishers may begin at this line, and an event that finds no binding is lost.
         """
-        if any(queue.awaits_bindings for queue in self._event_queues):
+        if any(reader.awaits_bindings for reader in self._readers):
             return False
         log.info("consuming", queue=self._settings.command_queue)
         return True

@@ -41,7 +41,10 @@ class EventQueue(Protocol):
 
     name: str
     loss_event: str  # the log event for a queue that cannot be read
-    awaits_bindings: bool  # until the first round of bindings has ended, or its connection has
+
+    @property
+    def awaits_bindings(self) -> bool:
+        """Whether the first round of bindings on the present connection has yet to end."""
 
     def begin(self) -> None:
         """Note that this consumer has become the active one."""
@@ -108,6 +111,7 @@ class QueueReader:
         self._retry_batch_at = 0.0
         self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
         self._logged_refusals = LoggedErrors()
+        self._has_lost_connection = False
         queue.begin()
 
     @property
@@ -122,6 +126,11 @@ class QueueReader:
     def unacknowledged_bytes(self) -> int:
         """The approximate memory that the delivered events occupy."""
         return 0 if self._intake is None else self._intake.unacknowledged_bytes
+
+    @property
+    def awaits_bindings(self) -> bool:
+        """True until the first round of bindings has ended, or its connection has."""
+        return self._queue.awaits_bindings and not self._has_lost_connection
 
     @property
     def is_urgent(self) -> bool:
@@ -190,6 +199,7 @@ class QueueReader:
         self._intake = None
         self._batcher = None
         self._is_announced = False
+        self._has_lost_connection = True
         self._queue.forget_connection()
         self._connection.drop()
 
@@ -252,7 +262,10 @@ class OwnQueue:
         self._setup: _QueueSetup | None = None
         self._is_active = False
         self.name = self._declaration.name
-        self.awaits_bindings = False
+
+    @property
+    def awaits_bindings(self) -> bool:
+        return self._setup.awaits_bindings if self._setup else self._settings.declare
 
     @property
     def refused_bindings(self) -> set[Binding] | None:
@@ -264,7 +277,6 @@ class OwnQueue:
 
     def begin(self) -> None:
         self._is_active = True
-        self.awaits_bindings = self._settings.declare
 
     def end(self) -> None:
         self._is_active = False
@@ -274,8 +286,6 @@ class OwnQueue:
             declare_one(broker, self._settings, self._declaration)
             self._setup = _QueueSetup(broker, self._settings, self._declaration, self._bindings)
         self._setup.renew_bindings_if_due()
-        if not self._setup.awaits_bindings:
-            self.awaits_bindings = False
 
     def subscribe_if_free(self, broker: Broker) -> EventIntake | None:
         if self._setup is None or not self._setup.may_subscribe():
@@ -290,7 +300,6 @@ class OwnQueue:
 
     def forget_connection(self) -> None:
         self._setup = None
-        self.awaits_bindings = False
 
 
 class _QueueSetup:
