@@ -22,6 +22,7 @@ from domain.messages import (
     message,
 )
 from domain.meta import Meta
+from domain.publication import Publication
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 
@@ -44,6 +45,7 @@ __all__ = [
     "Listener",
     "Meta",
     "NotFound",
+    "Publication",
     "QueryHandler",
     "Repository",
     "Task",

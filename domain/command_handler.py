@@ -26,6 +26,7 @@ from domain.introspection.public_events import (
 )
 from domain.introspection.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.messages import Command, CommandAccepted, Event
+from domain.publication import Publication
 from domain.repository import Repository
 
 Listener: TypeAlias = Callable[[Event], None]
@@ -46,15 +47,22 @@ class Change:
         aggregate: The aggregate that was created, changed or removed, if any.
         domain_events: The events that the aggregate returned, in order.
         follow_ups: The commands that `then` has added, in order.
+        publications: The publications that it has added, in order.
     """
 
     store: Callable[[Any, Sequence[Event]], None] | None
     aggregate: HasID | None
     domain_events: tuple[object, ...]
     follow_ups: list[FollowUp] = field(default_factory=list)
+    publications: list[Publication] = field(default_factory=list)
+    repository: Repository[Any] | None = None
 
     def then(
-        self, command: Command, *, after: timedelta | None = None, at: datetime | None = None
+        self,
+        command: Command | Publication,
+        *,
+        after: timedelta | None = None,
+        at: datetime | None = None,
     ) -> Self:
         """Add a follow-up: a command that the component applies after this one has committed.
 
@@ -67,7 +75,9 @@ class Change:
 
         Args:
             command: A command for any aggregate of this component, or a `Task`. It gets a
-                `command_id` that is derived from that of its parent, the running command.
+                `command_id` that is derived from that of its parent, the running command. Or a
+                `Publication`, which is sent at once, in the order of this change's aggregate. After
+                `unchanged()` or `done()`, that is the aggregate or the key of the running command.
             after: A delay, counted from the handler's `now`.
             at: A time with a time zone.
 
@@ -75,7 +85,8 @@ class Change:
             This same change, so that calls can be chained.
 
         Raises:
-            ValueError: Both `after` and `at` are given, or `at` has no time zone.
+            ValueError: Both `after` and `at` are given, or `at` has no time zone. Or one of them is
+                given for a publication.
 
         Example:
             ```python
@@ -83,7 +94,14 @@ class Change:
             return self.saved(order, placed).then(expire, after=timedelta(minutes=30))
             ```
         """
-        self.follow_ups.append(FollowUp(command, after, at))
+        if not isinstance(command, Publication):
+            self.follow_ups.append(FollowUp(command, after, at))
+        elif after is None and at is None:
+            self.publications.append(command)
+        else:
+            raise ValueError(
+                "A publication has no delay. Delay a command instead, and let its handler publish."
+            )
         return self
 
 
@@ -268,6 +286,8 @@ class CommandHandler(Generic[A]):
                 events += self._save_aggregate_and_events(change, command)
             if change.follow_ups:
                 self.repository.schedule(change.follow_ups)
+            if change.publications:
+                self._add_publications(change)
         if is_unchanged and not has_stored:
             command_type = f"{self.repository.name}.{type(command).__name__}"
             return [CommandAccepted(command_id=command.command_id, command_type=command_type)]
@@ -307,7 +327,8 @@ class CommandHandler(Generic[A]):
         Returns:
             The change. It takes effect only if the method under `@handles` returns it.
         """
-        return Change((repository or self.repository).save, aggregate, domain_events)
+        repository = repository or self.repository
+        return Change(repository.save, aggregate, domain_events, repository=repository)
 
     def removed(
         self, aggregate: HasID, *domain_events: object, repository: Repository[Any] | None = None
@@ -328,14 +349,15 @@ class CommandHandler(Generic[A]):
         Returns:
             The change. It takes effect only if the method under `@handles` returns it.
         """
-        return Change((repository or self.repository).remove, aggregate, domain_events)
+        repository = repository or self.repository
+        return Change(repository.remove, aggregate, domain_events, repository=repository)
 
     def unchanged(self) -> Change:
         """Build the result of a command that has nothing to do.
 
         The command counts as applied, with the outcome `CommandAccepted`, and the aggregate keeps
         its version. As after a rejection, the handler's changes to aggregates and its SQL are
-        undone. Follow-ups that `then` adds to the result are stored.
+        undone. The follow-ups and publications that `then` adds to the result are stored.
 
         The aggregate does not have to exist. In a list of changes, this one adds only its
         follow-ups, and the first published event of the others is the outcome.
@@ -351,6 +373,11 @@ class CommandHandler(Generic[A]):
             ```
         """
         return Change(None, None, ())
+
+    def _add_publications(self, change: Change) -> None:
+        repository = change.repository or self.repository
+        aggregate_id = None if change.aggregate is None else change.aggregate.id
+        repository.add_publications(change.publications, aggregate_id)
 
     def _save_aggregate_and_events(self, change: Change, command: Command) -> list[Event]:
         assert change.store is not None

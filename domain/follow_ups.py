@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from domain.messages import Command
+from domain.publication import Publication
 
 MAX_FOLLOW_UPS_PER_COMMAND = 10_000
 
@@ -75,6 +76,13 @@ class FollowUp:
         return now + max(self.after or timedelta(0), timedelta(0))
 
 
+def as_list(result: object) -> list[Any]:
+    """Convert the result of a function that may return None, one value or several."""
+    if result is None:
+        return []
+    return list(result) if isinstance(result, list | tuple | Iterator) else [result]
+
+
 def follow_ups_from_result(result: object, source: str) -> list[FollowUp]:
     """Convert the return value of a task's method or a schedule's function to follow-ups.
 
@@ -85,10 +93,13 @@ def follow_ups_from_result(result: object, source: str) -> list[FollowUp]:
     Raises:
         TypeError: The result is something else.
     """
-    if result is None:
-        return []
-    items: list[Any] = list(result) if isinstance(result, list | tuple | Iterator) else [result]
+    items = as_list(result)
     for item in items:
+        if isinstance(item, Publication):
+            raise TypeError(
+                f"{source} has returned a publication, which only a command handler or a reaction"
+                " can. Return a command, and let its handler publish."
+            )
         if not isinstance(item, Command | FollowUp):
             raise TypeError(
                 f"{source} must return None, a command or a list of commands, but has returned a"

@@ -11,6 +11,7 @@ from domain.exceptions import AlreadyExists, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
 from domain.messages import Event
+from domain.publication import Publication
 
 
 class Repository(ABC, Generic[A]):
@@ -76,6 +77,22 @@ class Repository(ABC, Generic[A]):
             NotImplementedError: This repository cannot store follow-ups.
         """
         raise NotImplementedError(f"{type(self).__name__} does not implement `schedule`.")
+
+    def add_publications(
+        self, publications: Sequence[Publication], aggregate_id: AggregateId | None
+    ) -> None:
+        """Store publications in the transaction of the current command.
+
+        A command handler does not call this method itself: it uses `Change.then`.
+
+        Args:
+            publications: The messages to publish, in order.
+            aggregate_id: The aggregate in whose order they go. None for that of the command.
+
+        Raises:
+            NotImplementedError: This repository cannot store publications.
+        """
+        raise NotImplementedError(f"{type(self).__name__} does not implement `add_publications`.")
 
     def now(self) -> datetime:
         """Tell the time from which the delays of follow-ups count.

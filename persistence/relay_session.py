@@ -2,6 +2,9 @@
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
+from functools import partial
+from math import inf
+from time import monotonic
 from typing import Any
 from uuid import UUID
 
@@ -20,7 +23,8 @@ from persistence.inbox.purge import (
     WrongClockSuspicion,
 )
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
-from persistence.outbox import routes
+from persistence.outbox import publications, routes
+from persistence.outbox.publications import Obstacle, PublicationRow
 from persistence.outbox.store import (
     DELETE_OUTBOX_ROWS_BY_ID,
     MESSAGE_KIND_EVENT,
@@ -32,6 +36,9 @@ from persistence.outbox.store import (
 )
 from persistence.stored_messages import OutgoingMessage
 
+# The lock counts as held for so long after the start of a query that has succeeded.
+LOCK_PROOF_SECONDS = 1.0
+
 
 class RelaySession(LockSession):
     """The connection that holds the relay's lock. If it is lost, another relay may take over."""
@@ -41,9 +48,10 @@ class RelaySession(LockSession):
         self._component_name = component_name
         self._exchange_missing_at: datetime | None = None
         self._outbox_marks = {
-            kind: LowWaterMark(self._find_uncommitted_outbox_writers)
-            for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
+            kind: self._create_mark("outbox") for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
         }
+        self._publication_marks: dict[str, LowWaterMark] = {}
+        self._last_query_began_at = -inf
         # The position of the oldest row that is left in each table.
         self._purge_marks: dict[PurgeRule, ScanStart[Any]] = {
             INBOX_PURGE_RULE: ScanStart(INBOX_PURGE_RULE.initial_mark)
@@ -57,7 +65,7 @@ class RelaySession(LockSession):
         self.listen(relay_lock_and_channel_name(self._component_name))
 
     def take_notified_kinds(self) -> set[str]:
-        """Return the outbox message kinds (event, reply) sent by NOTIFY since the last call."""
+        """Return the outbox message kinds that NOTIFY has named since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
     def read_oldest(self, limit: int, kind: str = MESSAGE_KIND_EVENT) -> Sequence[OutboxRow]:
@@ -72,15 +80,24 @@ class RelaySession(LockSession):
 
     def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         parameters = {"component": self._component_name, **values}
+        self._last_query_began_at = monotonic()
         with self._translating_errors():
             return self._connection.execute(query, parameters).all()
 
-    def _find_uncommitted_outbox_writers(self) -> set[str]:
-        """Return the ids of the open transactions that have written to the outbox."""
+    def _change(self, statement: sa.Executable, **values: object) -> int:
+        self._last_query_began_at = monotonic()
+        with self._translating_errors():
+            return self._connection.execute(statement, values).rowcount
+
+    def _create_mark(self, table: str) -> LowWaterMark:
+        return LowWaterMark(partial(self._find_uncommitted_writers, table))
+
+    def _find_uncommitted_writers(self, table: str) -> set[str]:
+        """Return the ids of the open transactions that have written to a table."""
         if not self._database.is_postgresql:
             return set()  # SQLite has one writer at a time, so ids are committed in order.
-        outbox = qualify("outbox", self._connection.dialect)
-        return {writer for (writer,) in self._query(SELECT_OPEN_WRITERS, table=outbox)}
+        name = qualify(table, self._connection.dialect)
+        return {writer for (writer,) in self._query(SELECT_OPEN_WRITERS, table=name)}
 
     def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""
@@ -97,6 +114,53 @@ class RelaySession(LockSession):
         with self._translating_errors():
             result = self._connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
             check_all_deleted(ids, result.rowcount)
+
+    def read_publications(self, exchange: str, limit: int) -> list[PublicationRow]:
+        """Read an exchange's oldest publications: up to `limit`, and about `MAX_PAGE_BYTES`."""
+        if exchange not in self._publication_marks:
+            self._publication_marks[exchange] = self._create_mark("outbox_publications")
+        page = self._publication_marks[exchange].read_and_advance(
+            lambda mark: self._query(
+                publications.SELECT_PAGE, name=exchange, mark=mark, limit=limit
+            )
+        )
+        return publications.to_publication_rows(page)
+
+    def delete_publications(self, ids: Sequence[int]) -> None:
+        """Delete publications that have been sent. An operator may have set some aside meanwhile.
+
+        Raises:
+            StatementRefused: A row was not deleted, and would be published again and again.
+        """
+        is_postgresql = self._database.is_postgresql
+        statement = publications.DELETE_DURABLY if is_postgresql else publications.DELETE_BY_IDS
+        if self._change(statement, ids=ids) < len(ids):
+            publications.refuse_undeleted(self._query(publications.SELECT_BY_IDS, ids=ids))
+
+    def record_obstacle(self, exchange: str, obstacle: Obstacle) -> None:
+        """Note in an exchange's oldest publication why it cannot be sent."""
+        first = {"own": self._component_name, "name": exchange, "mark": 0}
+        self._change(publications.UPDATE_OBSTACLE, **first, new=obstacle.value)
+
+    def was_exchange_missing(self, exchange: str) -> bool:
+        """Tell whether a relay has found an exchange missing, and has sent nothing there since."""
+        first = {"own": self._component_name, "name": exchange, "mark": 0}
+        rows = self._query(publications.SELECT_OBSTACLE, **first)
+        return any(row.obstacle == Obstacle.MISSING for row in rows)
+
+    def prove_lock(self) -> bool:
+        """Tell whether this session has held the lock within the last second; query if need be.
+
+        A process that was paused may have lost it, even if it has only now read a query's answer.
+        """
+        if not self._is_lock_proven:
+            self._last_query_began_at = monotonic()
+            self.keep_alive()
+        return self._is_lock_proven
+
+    @property
+    def _is_lock_proven(self) -> bool:
+        return monotonic() - self._last_query_began_at <= LOCK_PROOF_SECONDS
 
     def seconds_since_exchange_was_missing(self) -> float | None:
         """Return how long ago a process has last found the event exchange missing, if ever.

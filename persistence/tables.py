@@ -188,6 +188,38 @@ outbox_exchanges = _table_with_component_primary_key(
     sa.Column("missing_at", Timestamp, nullable=False),
 )
 
+#: Publications that were committed and not yet published. The relay deletes a row after the
+#: confirm.
+# A relay of 0.8 would publish any row of `outbox` as an event, so they have a table of their own.
+outbox_publications = sa.Table(
+    "outbox_publications",
+    metadata,
+    sa.Column("id", SerialKey, sa.Identity(), primary_key=True),
+    sa.Column("component", sa.Text, nullable=False),
+    #: Where it goes.
+    sa.Column("exchange", exact_text_type(), nullable=False),
+    sa.Column("routing_key", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("mandatory", sa.Boolean, nullable=False),
+    #: The AMQP message.
+    sa.Column("properties", OrjsonColumnType, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: Whether the project gave the body as a dictionary or a list. Tests get it back in that form.
+    sa.Column("is_json", sa.Boolean, nullable=False),
+    #: The relay keeps the rows of one aggregate and exchange in order.
+    sa.Column("aggregate_type", sa.Text, nullable=False),
+    sa.Column("aggregate_id", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: The command that has caused it.
+    sa.Column("command_id", sa.Uuid, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: When it was stored.
+    sa.Column("stored_at", Timestamp, nullable=False),
+    #: In the oldest row of an exchange, why the relay cannot send it: the exchange is `missing` or
+    #: `forbidden`, or a queue has `refused` it.
+    sa.Column("obstacle", sa.Text),
+    sa.Index("ix_outbox_publications_order", "component", "exchange", "id"),
+    sqlite_autoincrement=True,
+    info=_BINARY_COPY_TABLE_MARKER,
+)
+
 #: Commands that applications have sent in their transactions, until a consumer has settled them.
 # Other programs write `component`, `type`, `body` and `headers`. All four are text, so that any
 # driver can fill them, and the consumer refuses what is wrong as it does for a message.

@@ -24,6 +24,7 @@ OWNER_BY_TABLE = {
     "further_subjects": "persistence/inbox",
     "senders": "persistence/inbox",
     "outbox": "persistence/outbox",
+    "outbox_publications": "persistence/outbox",
     "outbox_routes": "persistence/outbox",
     "outbox_exchanges": "persistence/outbox",
     "incoming_commands": "persistence/incoming",

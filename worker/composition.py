@@ -35,6 +35,7 @@ from worker.definition.subscription import (
     Subscription,
     check_subscription_settings,
     check_subscriptions,
+    check_subscriptions_of_shard,
 )
 from worker.definition.task_handler import (
     TaskHandlerClass,
@@ -107,6 +108,8 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     for task_handler in definition.task_handlers:
         check_task_handler_settings(task_handler, settings)
     check_subscription_settings(definition.subscriptions, settings)
+    if settings.shard_keys:
+        check_subscriptions_of_shard(definition.subscriptions, definition.publication_exchanges)
     if definition.services and not settings.keeps_order:
         raise SettingsError(
             "SERVICES needs SINGLE_ACTIVE_CONSUMER=true, because parallel consumers would deadlock"

@@ -3,12 +3,13 @@
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from domain import CommandContext, Repository
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
 from domain.messages import Event
+from domain.publication import Publication
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.load_errors import (
     AggregateLoadError,
@@ -18,6 +19,14 @@ from persistence.aggregates.load_errors import (
 )
 
 A = TypeVar("A", bound=Any)
+
+
+class AddedPublication(NamedTuple):
+    """A publication of the running command. Without an id, it is of the command's aggregate."""
+
+    publication: Publication
+    aggregate_type: str
+    aggregate_id: AggregateId | None
 
 
 @dataclass(eq=False)
@@ -33,6 +42,7 @@ class ORMRepository(Repository[A]):
     _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
     _clock: Callable[[], datetime] | None = None
     _read_context: Callable[[], CommandContext] = CommandContext
+    _publications: list[AddedPublication] = field(default_factory=list)  # that of the segment
 
     def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
@@ -66,6 +76,12 @@ class ORMRepository(Repository[A]):
 
     def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
         self._follow_ups.extend(follow_ups)
+
+    def add_publications(
+        self, publications: Sequence[Publication], aggregate_id: AggregateId | None
+    ) -> None:
+        for publication in publications:
+            self._publications.append(AddedPublication(publication, self.name, aggregate_id))
 
     def remove(self, aggregate: A, events: Sequence[Event]) -> None:
         self._identity_map.remove(aggregate.dto, events)

@@ -17,6 +17,7 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_write_errors
 from persistence.inbox.store import Inbox
 from persistence.incoming.taking import IncomingStore
+from persistence.outbox.publications import PublicationStore
 from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.tasks.claims import TaskRows
@@ -48,6 +49,7 @@ class Batch:
         self._has_used_earlier_segment = False
         self.inbox = Inbox(self.transaction, component)
         self.outbox = Outbox(self.transaction, component)
+        self.publications = PublicationStore(self.transaction, component)
         self.incoming = IncomingStore(self.transaction, component)
         self.waiting = WaitingCommandStore(self.transaction, component)
         self.tasks = TaskRows(self.transaction, component)
@@ -114,9 +116,10 @@ class Batch:
 
     def _write_buffers(self, small_write: TableRows | None) -> None:
         """Write the inbox, the outbox, waiting commands and dead letters, and `small_write`."""
-        buffers = (self.inbox, self.outbox, self.waiting, self.dead_letters)
+        buffers = (self.inbox, self.outbox, self.publications, self.waiting, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
         notifications = self.outbox.notifications + self.waiting.notifications
+        notifications += self.publications.notifications
         writes: list[WriteStatement | TableRows] = [
             self.inbox.pending_updates,
             *self.waiting.changes,

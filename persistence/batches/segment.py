@@ -25,6 +25,7 @@ from persistence.aggregates.mutable_values import unshare_values
 from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_classes
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
+from persistence.aggregates.repository import AddedPublication
 from persistence.aggregates.stray_attributes import StrayAttribute
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
@@ -67,6 +68,7 @@ class Segment:
         needed_savepoints: Whether a command's savepoint has done what memory could not have.
         saved_events: The events of the current command.
         follow_ups: Its follow-ups.
+        publications: The publications of its handler.
         build_context: Builds its `CommandContext`.
     """
 
@@ -98,6 +100,7 @@ class Segment:
         self.doubt: Doubt | None = None
         self.saved_events: list[SavedEvent] = []
         self.follow_ups: list[FollowUp] = previous.follow_ups if previous else []
+        self.publications: list[AddedPublication] = previous.publications if previous else []
         self.build_context: Callable[[], CommandContext] | None = None
         self._active_maps: dict[IdentityMap[Any], None] = {}
         self._variables = Context()
@@ -183,6 +186,7 @@ class Segment:
         self._is_discarded = False
         self.saved_events.clear()
         self.follow_ups.clear()
+        self.publications.clear()
         for identity_map in self._active_maps:
             identity_map.begin_command()
         self._active_maps.clear()
@@ -402,6 +406,7 @@ class Segment:
         self.build_context = None
         self.saved_events.clear()
         self.follow_ups.clear()
+        self.publications.clear()
         self._active_maps.clear()
         for identity_map in self._identity_maps:
             identity_map.clear()

@@ -6,7 +6,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
+from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE, PUBLICATION_PROPERTY
 from persistence.engine.database import Database
 from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages, without_index
 from persistence.engine.queries import ColumnInListCondition
@@ -30,7 +30,9 @@ class _DeadMessages(DeletableData):
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         properties = parse_column(row.properties)
-        if row.kind == DEAD_LETTER_KIND_UNSENDABLE and isinstance(properties, dict):
+        if isinstance(properties, dict) and PUBLICATION_PROPERTY in properties:
+            is_in_message = _is_in_publication(row.body, properties, search)
+        elif row.kind == DEAD_LETTER_KIND_UNSENDABLE and isinstance(properties, dict):
             is_in_message = search.is_in_outgoing_message(row.body, properties | {"type": row.type})
         else:
             is_in_message = search.is_in_message(row.body, properties)
@@ -55,6 +57,18 @@ class _DeadMessages(DeletableData):
 
 
 DEAD_LETTER_PERSONAL_DATA = _DeadMessages(dead_letters, dead_letters.c.kind)
+
+
+def _is_in_publication(body: bytes, properties: dict[str, Any], search: PersonSearch) -> bool:
+    """Search the dead letter of a publication, apart from the name of its exchange."""
+    match properties[PUBLICATION_PROPERTY]:
+        case {"routing_key": str(routing_key), "properties": dict(own_properties)}:
+            return (
+                search.is_in_message(body, own_properties)
+                or search.is_in_routing_key(routing_key)
+                or search.is_in_properties({"headers": properties.get("headers")})
+            )
+    return search.is_in_message(body, properties)  # An exported dead letter can have been edited.
 
 
 def _redacted_outcome(row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:

@@ -25,6 +25,9 @@ DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that we
 DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
 DEAD_LETTER_KIND_WRONG_SHARD = "wrong-shard"  # the kind of commands that were routed wrongly
 
+# The property of an unsendable publication that holds its destination and its own properties.
+PUBLICATION_PROPERTY = "publication"
+
 # The kinds of dead letters, which are also the codes of `CommandFailed`, with their descriptions
 # in the catalogue. See docs/reference/wire-format.md.
 DEAD_LETTER_KINDS = {

@@ -39,6 +39,7 @@ from persistence.incoming.search import IncomingSearch
 from persistence.mapping import Mapping
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA
+from persistence.outbox.publications import PUBLICATION_PERSONAL_DATA, is_publication_of
 from persistence.outbox.reader import OUTBOX_PERSONAL_DATA, is_unsent_message_of
 from persistence.processes.reports import PROCESS_PERSONAL_DATA
 from persistence.schema.inspection import has_table
@@ -54,7 +55,7 @@ from persistence.waiting.reports.erasure import (
 )
 
 # Erasure deletes none of these rows: they go when the message has been applied or sent.
-_PENDING = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
+_PENDING = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA, PUBLICATION_PERSONAL_DATA)
 _DELETED = (
     DEAD_LETTER_PERSONAL_DATA,
     FURTHER_SUBJECT_PERSONAL_DATA,
@@ -284,6 +285,8 @@ class AggregateDataEraser(PersonalDataEraser):
     def _is_row_of_aggregate(self, table: PersonalData) -> sa.ColumnElement[bool]:
         if table is OUTBOX_PERSONAL_DATA:
             return is_unsent_message_of(self._aggregate)
+        if table is PUBLICATION_PERSONAL_DATA:
+            return is_publication_of(self._aggregate)
         if table is DEAD_LETTER_PERSONAL_DATA:
             is_in_history = is_letter_of_commands(*self._scope, self._read_history().all)
             return sa.and_(*self._letters.conditions()) | is_in_history

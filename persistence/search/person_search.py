@@ -100,7 +100,7 @@ _CODES_OF_EXCEPTIONS = ("failed", "rejected")
 # The parameters of an operator's action that hold only names and hashes.
 _OWN_PARAMETERS = (
     *("type", "types", "kind", "aggregate_type", "aggregates", "group"),
-    *("changed", "corrected", "from", "to", "page"),
+    *("changed", "corrected", "from", "to", "page", "exchange"),
 )
 
 

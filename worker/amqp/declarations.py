@@ -60,10 +60,11 @@ class BindingDeclaration(NamedTuple):
 
 
 class ForeignSources(NamedTuple):
-    """The bindings and the foreign queues by which subscriptions get their events."""
+    """The bindings and foreign queues of subscriptions, and the exchanges of publications."""
 
     bindings: Sequence[Binding] = ()
     queues: Sequence[str] = ()
+    publication_exchanges: Sequence[str] = ()
 
 
 NO_FOREIGN_SOURCES = ForeignSources()

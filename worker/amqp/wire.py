@@ -248,6 +248,20 @@ def _limit_header_value(value: object) -> object:
     ]
 
 
+class AmqpMessage(NamedTuple):
+    """A message that is ready to be published."""
+
+    exchange: str
+    routing_key: str
+    body: bytes
+    properties: BasicProperties
+
+
+def amqp_properties_for_publication(properties: Mapping[str, Any], app_id: str) -> BasicProperties:
+    """Build the AMQP properties of a publication from the stored ones."""
+    return BasicProperties(delivery_mode=DeliveryMode.Persistent, app_id=app_id, **properties)
+
+
 def amqp_properties_for_outbox_message(message: OutgoingMessage, app_id: str) -> BasicProperties:
     """Build the AMQP properties for publishing a message from the outbox."""
     return _make_persistent_json_properties(

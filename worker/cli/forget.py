@@ -33,6 +33,7 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "incoming_commands": "commands that have not been taken yet are cancelled",
     "retries": "waiting commands are cancelled",
     "outbox": "messages are sent first",
+    "outbox_publications": "publications are sent first",
     "dead_letters": "deleted",
     "inbox": "the outcomes are erased; the command ids are kept",
     "further_subjects": "deleted",
@@ -42,6 +43,10 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "audit": "the text is erased",
     "processes": "the text is erased",
 }
+_STUCK_PUBLICATIONS_ADVICE = (
+    " If publications cannot be sent, `doctor` names their exchange, and `set-aside` turns them"
+    " into dead letters."
+)
 _REMOVED_TEXT = "contains only the id: not changed"
 _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 
@@ -143,6 +148,7 @@ def erase_personal_data(
             f"Messages that the relay has yet to send: {unsent_count}. That includes commands that"
             " have arrived meanwhile. Matching incoming and waiting commands were cancelled, but"
             " nothing else was erased. Run this command again when the messages have been sent."
+            + (_STUCK_PUBLICATIONS_ADVICE if "outbox_publications" in findings.rows else "")
         )
 
 

@@ -232,6 +232,7 @@ def _run_with_metrics_and_watchdog(
                 component_name,
                 health.find_database_problem,
                 task_types=codec.task_class_by_type,
+                publication_exchanges=component.definition.publication_exchanges,
             )
         )
         metrics.add_callback_counter(

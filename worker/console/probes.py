@@ -31,6 +31,7 @@ from worker.operations.doctor.findings import (
     TOPOLOGY_CHECK_SUBJECT,
 )
 from worker.operations.doctor.foreign_queues import read_foreign_queues
+from worker.operations.doctor.publications import check_publications
 from worker.operations.doctor.queue_status import read_queue_status
 from worker.operations.doctor.queues import check_queue_existence_and_usage
 from worker.operations.doctor.report import DoctorReport
@@ -79,6 +80,9 @@ class DatabaseProbe:
                 subscriptions = self._component.definition.subscriptions
                 event_findings = check_ignored_events(self._database, name, subscriptions)
                 report.add_findings(BACKLOG_CHECK_SUBJECT, event_findings)
+                if exchanges := self._component.definition.publication_exchanges:
+                    late = check_publications(self._database, name, exchanges)
+                    report.add_findings(BACKLOG_CHECK_SUBJECT, late)
             sample.oldest_waiting = read_longest_wait_seconds(self._database, name)
             sample.rates = {result: count / interval for result, count in result_counts.items()}
             report.processes = work.processes

@@ -28,7 +28,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
 from persistence.table_derivation import plural, table
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from schemas import CommandSchema, EventSchema
 from worker.definition.entry import Entry, command_module_of, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
@@ -205,6 +205,7 @@ class Aggregate(Entry):
             unit_of_work.follow_ups,
             unit_of_work.batch_time,
             unit_of_work.command_context,
+            batch_of(unit_of_work).segment.publications,
         )
 
     @cached_property

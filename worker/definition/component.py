@@ -11,11 +11,16 @@ from domain.introspection import DefinitionError
 from domain.introspection.annotations import qualified_class_name
 from domain.introspection.functions import called_function, check_is_synchronous
 from domain.messages import Command, Task
+from domain.publication import checked_name
 from persistence.application import MetaData
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
-from worker.amqp.declarations import ForeignSources
+from worker.amqp.declarations import (
+    ForeignSources,
+    dead_letter_queue_name,
+    subscription_queue_declaration,
+)
 from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
 from worker.definition.entry import Entry
@@ -31,6 +36,7 @@ from worker.definition.task_handler import (
     sorted_task_classes,
 )
 from worker.runtime.exceptions import SettingsError
+from worker.settings import Settings
 
 
 @dataclass(frozen=True)
@@ -47,6 +53,7 @@ class ComponentDefinition:
         on_start: The functions in `ON_START`.
         harmless_triggers: The names in `HARMLESS_TRIGGERS`.
         misnamed_lists: The warnings of lists that were not read, because of their names.
+        publication_exchanges: The names in `PUBLICATION_EXCHANGES`, each once.
     """
 
     aggregates: tuple[Aggregate, ...]
@@ -58,6 +65,7 @@ class ComponentDefinition:
     harmless_triggers: tuple[str, ...] = ()
     misnamed_lists: tuple[Advice, ...] = ()
     services: tuple[Service, ...] = ()
+    publication_exchanges: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         for entry in self.aggregates:
@@ -114,7 +122,18 @@ class ComponentDefinition:
 
     @property
     def foreign_sources(self) -> ForeignSources:
-        return ForeignSources(self.bindings, self.foreign_queues)
+        exchanges = [name for name in self.publication_exchanges if name]
+        return ForeignSources(self.bindings, self.foreign_queues, exchanges)
+
+    def reads_queue(self, settings: Settings, queue: str) -> bool:
+        """Tell whether the component consumes a queue, so that no answer may go there."""
+        if queue in (settings.command_queue, dead_letter_queue_name(settings)):
+            return True
+        if not self.subscriptions:
+            return False
+        if queue in self.foreign_queues:
+            return True
+        return queue == subscription_queue_declaration(settings.component_name).name
 
     @property
     def bindings(self) -> list[Binding]:
@@ -146,6 +165,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
         harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
         misnamed_lists=tuple(misnamed_list_warnings(module)),
+        publication_exchanges=_checked_exchanges(getattr(module, "PUBLICATION_EXCHANGES", ())),
     )
 
 
@@ -188,6 +208,18 @@ def checked_trigger_names(names: Any) -> tuple[str, ...]:
     raise SettingsError(
         'HARMLESS_TRIGGERS must be a tuple of names, even for one: ("set_updated_at",).'
     )
+
+
+def _checked_exchanges(names: Any) -> tuple[str, ...]:
+    if not isinstance(names, tuple | list | set | frozenset):
+        raise SettingsError(
+            'PUBLICATION_EXCHANGES must be a tuple of names, even for one: ("bank",).'
+        )
+    try:
+        checked = [checked_name(name, "An entry of PUBLICATION_EXCHANGES") for name in names]
+    except (TypeError, ValueError) as error:
+        raise SettingsError(str(error)) from None
+    return tuple(dict.fromkeys(checked))  # Two publishers would send each row twice.
 
 
 def _checked_start_function(function: object) -> Callable[[], object]:

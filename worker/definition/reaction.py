@@ -5,9 +5,9 @@ from copy import deepcopy
 from dataclasses import dataclass
 from inspect import Parameter
 from types import UnionType
-from typing import Any, Union, get_args, get_origin
+from typing import Any, NamedTuple, Union, get_args, get_origin
 
-from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.follow_ups import FollowUp, as_list, follow_ups_from_result
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import parse_annotation, qualified_class_name, signature
 from domain.introspection.functions import (
@@ -16,11 +16,19 @@ from domain.introspection.functions import (
     resolve_parameter_type,
 )
 from domain.introspection.public_events import is_generated_event
+from domain.publication import Publication
 from persistence.aggregates.identity_map import SavedEvent
 from worker.definition.entry import Entry
 from worker.runtime.exceptions import SettingsError
 
 _EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
+
+
+class ReactionResults(NamedTuple):
+    """The follow-ups of a reaction, and its publications, each with the position of its event."""
+
+    follow_ups: list[FollowUp]
+    publications: list[tuple[int, Publication]]
 
 
 @dataclass(init=False)
@@ -32,7 +40,8 @@ class Reaction:
     follow-ups, and then those of each entry of `REACTIONS`, event by event.
 
     Attributes:
-        function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups.
+        function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups and
+            publications.
         name: The function's name without its module. The ids of its results are derived from it.
         event_classes: It is called with the instances of these classes.
         id_type: The class that the annotation of its second parameter names, if any.
@@ -63,19 +72,24 @@ class Reaction:
         self._takes_id = bool(id_parameters)
         self.id_type = self._read_id_type(*id_parameters) if id_parameters else None
 
-    def follow_ups(self, events: Iterable[SavedEvent]) -> list[FollowUp]:
+    def answer(self, events: Iterable[SavedEvent]) -> ReactionResults:
         """Call the function with each event of its classes, and return all its results.
 
         Raises:
-            TypeError: The function has returned something else than commands.
+            TypeError: The function has returned something else than commands and publications.
         """
-        follow_ups = []
-        for saved in events:
+        commands = []
+        publications = []
+        for position, saved in enumerate(events):
             if isinstance(saved.event, self.event_classes):
                 event = deepcopy(saved.event)  # It may share a list with the aggregate.
                 arguments = (event, saved.aggregate_id) if self._takes_id else (event,)
-                follow_ups += follow_ups_from_result(self.function(*arguments), self._subject)
-        return follow_ups
+                for item in as_list(self.function(*arguments)):
+                    if isinstance(item, Publication):
+                        publications.append((position, item))
+                    else:
+                        commands.append(item)
+        return ReactionResults(follow_ups_from_result(commands, self._subject), publications)
 
     def _find_parameters(self) -> list[Parameter]:
         """Return the parameter for the event, and that for the id if there is one."""

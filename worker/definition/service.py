@@ -24,8 +24,9 @@ from domain.introspection.public_events import (
 from domain.introspection.reflection import methods_decorated_with_handles
 from domain.messages import Command, CommandAccepted, Event
 from persistence.aggregates.identity_map import SavedEvent
+from persistence.aggregates.repository import AddedPublication
 from persistence.application import MetaData, Session, register_service_metadata
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.definition.entry import (
     Dependencies,
     Entry,
@@ -115,7 +116,7 @@ class ServiceHandler:
                 command's outcome. Without any, that is `CommandAccepted`.
 
         Returns:
-            The change, to which `then` adds follow-ups. The method must return it.
+            The change, to which `then` adds follow-ups and publications. The method must return it.
         """
         return Change(None, None, events)
 
@@ -147,6 +148,8 @@ class ServiceHandler:
         events = [service.public_event(each, key, command) for each in change.domain_events]
         unit.saved_events().extend(SavedEvent(each, service.name, key, None) for each in events)
         unit.follow_ups.extend(change.follow_ups)
+        added = [AddedPublication(each, service.name, key) for each in change.publications]
+        batch_of(unit).segment.publications.extend(added)
         if events:
             return events
         command_type = f"{service.name}.{type(command).__name__}"

@@ -410,6 +410,18 @@ def check_subscription_settings(entries: Sequence[Subscription], settings: Setti
             raise SettingsError(f"The subscription to {entry.label!r} has NO_ID. {NO_ID_ON_SHARDS}")
 
 
+def check_subscriptions_of_shard(entries: Sequence[Subscription], exchanges: Sequence[str]) -> None:
+    """Refuse a subscription that would hear the other shards' publications on these exchanges."""
+    for entry in entries:
+        is_pattern = entry.name is None or entry.key not in (None, entry.name)
+        if is_pattern and not entry.queue and entry.exchange in exchanges:
+            raise SettingsError(
+                f"A subscription without a name, or with a `key`, reads {entry.exchange!r}, which"
+                " is in PUBLICATION_EXCHANGES. A shard cannot tell the publications of the other"
+                " shards from foreign events. Subscribe to each event by its name alone."
+            )
+
+
 def _check_foreign_queue(queue: str, settings: Settings) -> None:
     subject = f"SUBSCRIPTIONS reads the queue {queue!r}"
     events = subscription_queue_declaration(settings.component_name)

@@ -23,6 +23,7 @@ from persistence.engine.errors import ConcurrentWrite, PersistenceError, Transac
 from persistence.operations.audit import add_audit_entry, os_user_name
 from persistence.operations.erasure import AggregateDataEraser, Findings, PersonalDataEraser
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
+from persistence.outbox.publications import UnsentPublications
 from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.search.person_search import PersonSearch
@@ -48,6 +49,7 @@ from worker.operations.replaying import (
 from worker.operations.republishing import ProgressCallback, Republication
 from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
+from worker.relay.unsendable import set_publications_aside
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logs.logger import log
 from worker.runtime.showing import json_text
@@ -56,6 +58,7 @@ from worker.settings import Settings
 
 MAX_OPERATOR_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
 RELAY_POLL_INTERVAL_SECONDS = 0.5  # seconds between two checks of the relay's progress
+PUBLICATIONS_PER_TRANSACTION = 1000
 BEST_EFFORT_AUDIT_TIMEOUT_SECONDS = 2.0  # for the audit entry of an action that needs no database
 
 
@@ -233,6 +236,16 @@ class OperatorActions:
         """Stop reporting the events that have reached no queue, without sending them again."""
         self.record("republish dismiss")
         dismiss_returns(*self.scope)
+
+    # Publications
+
+    def set_aside(self, unsent: UnsentPublications) -> int:
+        """Turn unsent publications into dead letters. Return how many were still there."""
+        self.record("set-aside", exchange=unsent.exchange, publications=unsent.count)
+        return sum(
+            set_publications_aside(self.component, rows, "An operator has set it aside.")
+            for rows in unsent.pages(PUBLICATIONS_PER_TRANSACTION)
+        )
 
     # Waiting commands
 

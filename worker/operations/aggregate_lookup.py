@@ -31,7 +31,7 @@ from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.headers import read_schema_version
 from worker.processing.translation import EventTranslator
-from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY, is_outgoing
 from worker.runtime.exceptions import InvalidInput
 
 
@@ -112,7 +112,7 @@ def _belongs_to_any(
 def belongs_to(component: Component, aggregate: AggregateReference, stored: StoredCommand) -> bool:
     """Return whether a stored message is a command for this aggregate, or its event."""
     key = kept_aggregate_key(stored)
-    if key is None or DEAD_LETTER_SENT_AS_KEY in stored.properties:
+    if key is None or is_outgoing(stored.properties):
         return find_aggregate(component, stored) == aggregate
     if key != aggregate.key:
         return False
@@ -133,7 +133,7 @@ def find_aggregate(component: Component, stored: StoredCommand) -> AggregateRefe
     A foreign event has that of its command, provided that it can be translated. The project's code
     sees only a `DeadMessage` of a kind that a consumer has survived.
     """
-    if DEAD_LETTER_SENT_AS_KEY in stored.properties:
+    if is_outgoing(stored.properties):
         return _aggregate_of_event(component, stored.properties.get("headers"))
     is_safe = isinstance(stored, DeadMessage) and stored.kind not in UNSAFE_DEAD_LETTER_KINDS
     event = stored_foreign_event(stored)

@@ -18,7 +18,7 @@ from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import read_schema_version
-from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+from worker.relay.unsendable import is_outgoing
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import rewrite_json
 
@@ -50,8 +50,10 @@ def with_corrected_body(
         NotReplayable: The dead letter is an outgoing message, the body is invalid, the original
             sender may not send the command, or the corrected event causes no command.
     """
-    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
-        raise NotReplayable("It was an event or a reply; only a command can be corrected.")
+    if is_outgoing(letter.properties):
+        raise NotReplayable(
+            "It was an event, a reply or a publication; only a command can be corrected."
+        )
     if stored_foreign_event(letter) is not None:
         return _with_corrected_event(component, letter, body)
     try:

@@ -5,7 +5,11 @@ from collections.abc import Callable
 from domain.ids import is_derived_command_id
 from domain.messages import CancelCommand, Command
 from persistence.config.project import cli_program_name
-from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
+from persistence.dead_letters.store import (
+    DEAD_LETTER_KIND_CANCELLED,
+    PUBLICATION_PROPERTY,
+    DeadLetterView,
+)
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
@@ -24,7 +28,7 @@ from worker.processing.decoding import (
 )
 from worker.processing.headers import read_schema_version
 from worker.processing.translation import EventTranslator
-from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+from worker.relay.unsendable import is_outgoing, publication_in
 from worker.runtime.exceptions import NotReplayable
 
 # The project's code may end the process on the messages of these dead letters, or hang. A consumer
@@ -72,7 +76,7 @@ def _inspect_stored_command(component: Component, command: StoredCommand) -> Dec
 
 
 def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMessage | None:
-    """Return the command in a dead letter, or None if it holds an unsendable event or reply.
+    """Return the command in a dead letter, or None if it holds an unsendable message.
 
     A foreign event is translated again. If its subscription's function returns None, the result
     has neither a command nor an error. A command that was cancelled or has crashed is only
@@ -113,7 +117,9 @@ def _read_for_replay(
             "Only the beginning of its body was kept; its sender must send it anew,"
             " under another command_id."
         )
-    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
+    if PUBLICATION_PROPERTY in letter.properties:
+        publication_in(component, letter)  # so that a dry run refuses what a replay does
+    if is_outgoing(letter.properties):
         return None
     decoded = read(component, StoredCommand(letter.body, letter.properties))
     if decoded.message.is_foreign_event:  # An edited export can have only some of the headers.

@@ -322,10 +322,10 @@ def replay_dead_letter(
     """Send one dead letter again, without waiting for its result.
 
     A command gets up to `MAX_ATTEMPTS`, and its result is counted in a new `Operation`. A task
-    is retried for its whole `retry_for` again. An event or a reply returns to the end of the
-    outbox. A subscribed event is translated again; if it is a duplicate or causes no command, its
-    dead letter is only deleted. A command keeps a date in the future, unless it was cancelled or
-    an operator had moved it.
+    is retried for its whole `retry_for` again. An event, a reply or a publication returns to the
+    end of the outbox. A subscribed event is translated again; if it is a duplicate or causes no
+    command, its dead letter is only deleted. A command keeps a date in the future, unless it was
+    cancelled or an operator had moved it.
 
     The command keeps its `command_id`, and the dead letter is deleted. A run of a schedule keeps
     its planned time. A command of the kind `crash` or `cancelled` is validated only by the

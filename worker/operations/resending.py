@@ -7,13 +7,13 @@ from uuid import UUID
 
 from domain.messages import Task
 from persistence.dead_letters.reader import replay_origin_header_for
-from persistence.dead_letters.store import DeadLetterView
+from persistence.dead_letters.store import PUBLICATION_PROPERTY, DeadLetterView
 from persistence.engine.errors import ConcurrentWrite
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import CommandAttempt, LastAttempt, NewWaitingCommand, Reason
 from worker.component import Component
@@ -27,7 +27,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.older_releases import message_matches_stored_digest
 from worker.processing.recorder import Recorder, last_error_of
 from worker.processing.wait_lists import wait_list_key
-from worker.relay.unsendable import return_dead_letter_to_outbox
+from worker.relay.unsendable import publication_in, return_dead_letter_to_outbox
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -137,7 +137,10 @@ class DeadLetterResender:
         due_at: datetime,
         date: datetime | None,
     ) -> ReplayedCommand | None:
-        """Store a command for its date or in its wait list, or an event or reply in the outbox."""
+        """Store a command for its date or in its wait list, or any other message in the outbox."""
+        if decoded is None and PUBLICATION_PROPERTY in letter.properties:
+            batch_of(unit).publications.add(publication_in(self.component, letter), unit.now())
+            return None
         if decoded is None:
             return_dead_letter_to_outbox(unit, letter.type or "", letter.body, letter.properties)
             return None

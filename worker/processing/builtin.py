@@ -1,6 +1,7 @@
 """The handlers of the commands that every component has: `CancelCommand` and `SendSnapshot`."""
 
 from contextlib import suppress
+from functools import partial
 from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
@@ -126,7 +127,8 @@ class BuiltinHandlers:
     ) -> OutgoingMessage:
         """Store a snapshot request for the relay to carry out; return the `SnapshotBegun` reply."""
         kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
-        if not message.reply_to or self._recorder.is_own_queue(message.reply_to):
+        reads_queue = partial(self._component.definition.reads_queue, self._component.settings)
+        if not message.reply_to or reads_queue(message.reply_to):
             raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
         event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
         outcome = self._recorder.encode_outcome(event, message)

@@ -46,7 +46,6 @@ from schemas.codec import EncodedEvent
 from schemas.errors import Undecodable
 from schemas.fields.text import format_id
 from worker.amqp import wire
-from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_declaration
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, select_correlation_headers, to_storable_text
 from worker.component import Component
@@ -370,18 +369,6 @@ class Recorder:
             )
         return OutgoingMessage(type_, body, event_id, correlation_id, timestamp, headers)
 
-    def is_own_queue(self, queue: str) -> bool:
-        """Tell whether this component consumes the queue, so that no reply may go there."""
-        settings = self._settings
-        if queue in (settings.command_queue, dead_letter_queue_name(settings)):
-            return True
-        definition = self._component.definition
-        if not definition.subscriptions:
-            return False
-        if queue in definition.foreign_queues:
-            return True
-        return queue == subscription_queue_declaration(settings.component_name).name
-
     def _reply(self, item: DecodedMessage, outcome: OutgoingMessage) -> None:
         """Send the outcome to each reply address of a command, each with its own correlation id."""
         if not (item.message.reply_to or item.row):
@@ -390,7 +377,7 @@ class Recorder:
         if item.row:
             addresses += self._unit.waiting.reply_addresses(item.row)
         for reply_to, correlation_id in addresses:
-            if reply_to and self.is_own_queue(reply_to):
+            if reply_to and self._component.definition.reads_queue(self._settings, reply_to):
                 _warn_of_reply_to_own_queue(reply_to)
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)

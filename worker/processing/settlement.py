@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
-from typing import Protocol
+from typing import NamedTuple, Protocol
 from uuid import UUID
 
 from domain.context import CommandContext
@@ -29,6 +29,7 @@ from persistence.inbox import results
 from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
+from persistence.outbox.publications import EncodedPublication
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.kinds import (
@@ -81,6 +82,7 @@ from worker.processing.follow_ups import (
 )
 from worker.processing.headers import build_context
 from worker.processing.locks.service_locks import ServiceLocks
+from worker.processing.publications import PublicationEncoder
 from worker.processing.recorder import EncodedEvents, Recorder
 from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
@@ -106,6 +108,16 @@ class Observer(Protocol):
         """Take the exception that has ended an attempt."""
 
 
+class _Consequences(NamedTuple):
+    """The follow-ups and publications of a command: its handler's, and those of the reactions."""
+
+    follow_ups: Sequence[EncodedFollowUp] = ()
+    publications: Sequence[EncodedPublication] = ()
+
+
+_NO_CONSEQUENCES = _Consequences()
+
+
 @dataclass(slots=True)
 class _Handled:
     """What a command has done, ready to be recorded.
@@ -113,14 +125,14 @@ class _Handled:
     Attributes:
         events: The events that its handler has returned, with the outcome first.
         version: The version of its aggregate afterwards.
-        follow_ups: Its own, and those of the reactions.
+        consequences: Its follow-ups and publications.
         published: The events to publish. Without any, the outcome is `CommandAccepted`.
         private_events: Those that only the history stores.
     """
 
     events: list[Event]
     version: int | None
-    follow_ups: Sequence[EncodedFollowUp]
+    consequences: _Consequences
     published: EncodedEvents | None = None
     private_events: Sequence[OutgoingMessage] = ()
 
@@ -254,7 +266,7 @@ class Settlement:
         """Call a command's handler and the reactions, and return what they have done.
 
         A command that raises leaves nothing behind, and one that returns `unchanged()` leaves only
-        its follow-ups.
+        its follow-ups and publications.
         """
         if expected_version is not None:
             self._require_version(command, expected_version)
@@ -265,16 +277,14 @@ class Settlement:
             version = self._dispatcher.version(command)
             saved = unit.saved_events()
             ownership.require_own_changes(self._component, saved)
-            follow_ups: Sequence[EncodedFollowUp] = ()
-            if unit.follow_ups or self._reactions:
-                follow_ups = self._collect_follow_ups(command, item.message, saved)
+            consequences = self._collect_consequences(command, item.message, saved)
             is_unchanged = type(events[0]) is CommandAccepted
             self._note_mistakes(item.message, is_unchanged=is_unchanged)
             if not is_unchanged:
-                return self._encode(command, item.message, events, saved, version, follow_ups)
+                return self._encode(command, item.message, events, saved, version, consequences)
             _require_nothing_saved(saved)
             unit.discard_command()
-        return _Handled(events, self._dispatcher.version(command), follow_ups)
+        return _Handled(events, self._dispatcher.version(command), consequences)
 
     def _run_service(
         self, command: Command, item: DecodedMessage, expected_version: int | None
@@ -295,10 +305,10 @@ class Settlement:
             events = self._dispatcher.handle(command)  # The project's handler runs here.
             segment.write_command()
             saved = segment.saved_events
-            follow_ups = self._collect_follow_ups(command, item.message, saved)
+            consequences = self._collect_consequences(command, item.message, saved)
             if not saved:
-                return _Handled(events, None, follow_ups)
-            return self._encode(command, item.message, events, saved, None, follow_ups)
+                return _Handled(events, None, consequences)
+            return self._encode(command, item.message, events, saved, None, consequences)
 
     def _encode(
         self,
@@ -307,33 +317,36 @@ class Settlement:
         events: list[Event],
         saved: Sequence[SavedEvent],
         version: int | None,
-        follow_ups: Sequence[EncodedFollowUp],
+        consequences: _Consequences,
     ) -> _Handled:
         """Encode the events that a command has saved. The first published one is its outcome."""
         if not (self._private_kinds and self._has_private(saved)):
             published = self._recorder.encode_events(saved, events[0], message, version)
-            return _Handled(events, version, follow_ups, published)
+            return _Handled(events, version, consequences, published)
         public, private = self._set_private_events_aside(saved, message)
         ordered = _with_outcome_first(events, public, command, message)
         if not public:
-            return _Handled(ordered, version, follow_ups, private_events=private)
+            return _Handled(ordered, version, consequences, private_events=private)
         published = self._recorder.encode_events(public, ordered[0], message, version)
-        return _Handled(ordered, version, follow_ups, published, private)
+        return _Handled(ordered, version, consequences, published, private)
 
     def _record(
         self, command: Command, message: ReceivedMessage, handled: _Handled
     ) -> tuple[OutgoingMessage, Details]:
-        """Add a command's events and follow-ups to the batch. Return what the inbox keeps of it."""
+        """Add a command's events and consequences to the batch. Return what the inbox keeps."""
         further_events: Sequence[OutgoingMessage] = ()
         if handled.published is None:
             outcome = self._recorder.record_acceptance(command, message, handled.version)
         else:
             outcome = handled.published.outcome
             further_events = self._recorder.record_events(handled.published)
+        follow_ups, publications = handled.consequences
+        for publication in publications:
+            batch_of(self._unit).publications.add(publication, self._now)
         details = NO_DETAILS
-        if handled.follow_ups or further_events or handled.private_events:
+        if follow_ups or further_events or handled.private_events:
             subject = subject_of_command(self._component, command)
-            ids = store_follow_ups(self._unit, self._component, handled.follow_ups, subject)
+            ids = store_follow_ups(self._unit, self._component, follow_ups, subject)
             details = Details(further_events, ids, private_events=handled.private_events)
         if self._observer:
             self._observer.applied(handled.events)
@@ -353,17 +366,26 @@ class Settlement:
         if version != expected_version:
             raise VersionConflict(f"The version is {version}, not {expected_version}.")
 
-    def _collect_follow_ups(
+    def _collect_consequences(
         self, command: Command, message: ReceivedMessage, events: Sequence[SavedEvent]
-    ) -> Sequence[EncodedFollowUp]:
-        """Call the reactions to a command's events, and encode their results and its follow-ups."""
-        by_reaction = {}
-        for reaction in self._reactions:
-            if follow_ups := reaction.follow_ups(events):
-                by_reaction[reaction.name] = follow_ups
-        if not (self._unit.follow_ups or by_reaction):
-            return ()
-        return self._encode_follow_ups(self._unit.follow_ups, command, message, by_reaction)
+    ) -> _Consequences:
+        """Call the reactions to a command's events, and encode their results and its handler's."""
+        segment = batch_of(self._unit).segment
+        if not (self._reactions or segment.follow_ups or segment.publications):
+            return _NO_CONSEQUENCES
+        results = {reaction.name: reaction.answer(events) for reaction in self._reactions}
+        commands = {name: each.follow_ups for name, each in results.items() if each.follow_ups}
+        answers = {name: each.publications for name, each in results.items() if each.publications}
+        publications: Sequence[EncodedPublication] = ()
+        if segment.publications or answers:
+            encoder = PublicationEncoder(
+                self._component, command, message.correlation_id, self._now
+            )
+            publications = encoder.encode(segment.publications, answers, events)
+        follow_ups: Sequence[EncodedFollowUp] = ()
+        if segment.follow_ups or commands:
+            follow_ups = self._encode_follow_ups(segment.follow_ups, command, message, commands)
+        return _Consequences(follow_ups, publications)
 
     def _has_private(self, events: Sequence[SavedEvent]) -> bool:
         return any(saved.aggregate_type in self._private_kinds for saved in events)

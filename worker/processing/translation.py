@@ -144,12 +144,13 @@ class EventTranslator:
         return _failed_event(message, None, Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason))
 
     def _is_own(self, exchange: str, event: ReceivedMessage) -> bool:
-        """Tell whether this component has published an event, or another of its shards."""
+        """Tell whether this component has published a message, or another of its shards."""
         settings = self._component.settings
-        if exchange != settings.event_exchange:
+        if exchange == settings.event_exchange:
+            if published_type(event) in self._types_of_other_shards:
+                return True
+        elif exchange not in self._component.definition.publication_exchanges:
             return False
-        if published_type(event) in self._types_of_other_shards:
-            return True
         return event.app_id == settings.component_name
 
     def _fate_of(self, item: DecodedMessage) -> EventFate:

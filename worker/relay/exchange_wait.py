@@ -1,7 +1,9 @@
-"""Tells the relay when it may publish to an event exchange that was missing a moment ago."""
+"""Tells the relay when it may publish to an exchange that was missing a moment ago."""
 
+from abc import ABC, abstractmethod
 from time import monotonic
 
+from persistence.outbox.publications import Obstacle
 from persistence.relay_session import RelaySession
 from worker.amqp.bindings import RENEW_BINDINGS_INTERVAL_SECONDS
 from worker.amqp.broker import Broker
@@ -10,40 +12,69 @@ from worker.amqp.topology import inspect_declaration
 from worker.runtime.logs.logger import log
 
 CHECK_INTERVAL_SECONDS = 1.0
-# An exchange that was declared again has no bindings, and would drop every event.
+# An exchange that was declared again has no bindings, and would drop every message.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
 
 
-class ExchangeWait:
-    """Holds events back until their exchange exists, and its subscribers could bind to it.
+class ExchangeWait(ABC):
+    """Holds messages back until their exchange exists, and its subscribers could bind to it.
 
-    Replies go on meanwhile.
+    Those for other destinations go on meanwhile.
+
+    Attributes:
+        is_foreign: Whether another system declares the exchange.
     """
 
-    def __init__(self, name: str) -> None:
+    _log_event: str
+
+    def __init__(self, name: str, *, is_foreign: bool = True) -> None:
+        self.is_foreign = is_foreign
         self._name = name
         self._may_be_missing = False
         self._is_logged = False
         self._ends_at = 0.0
 
+    @abstractmethod
+    def begin_term(self, broker: Broker, session: RelaySession) -> None:
+        """Begin to wait if the exchange may have been missing before this relay became leader."""
+
     def begin(self) -> None:
         """Begin to wait, because the exchange is missing, or may have been until a moment ago."""
         self._may_be_missing = True
 
-    def seconds_left(self, broker: Broker) -> float:
-        """Return the seconds after which to ask again, or 0 if events may be read now."""
+    def seconds_left(self, broker: Broker, session: RelaySession) -> float:
+        """Return the seconds after which to ask again, or 0 if messages may be read now."""
         if self._may_be_missing:
-            if self._is_missing(broker):
+            if self._is_missing(broker, session):
                 return CHECK_INTERVAL_SECONDS
             self._may_be_missing = False
             self._ends_at = monotonic() + WAIT_FOR_BINDINGS_SECONDS
         return max(0.0, self._ends_at - monotonic())
 
     def holds_back(self, session: RelaySession) -> bool:
-        """Tell whether the events that the session has just read must wait, and begin that wait.
+        """Tell whether the messages that the session has just read must wait, and begin that."""
+        return False
 
-        They must if another process has created the exchange, or this one before a restart.
-        """
+    def _is_missing(self, broker: Broker, session: RelaySession) -> bool:
+        # If the broker forbids this check, the relay publishes. A failure restarts the wait.
+        is_missing = inspect_declaration(broker, foreign_exchange(self._name)).exists is False
+        if is_missing and not self._is_logged:
+            log.warning(self._log_event, exchange=self._name)
+        self._is_logged = is_missing
+        return is_missing
+
+
+class EventExchangeWait(ExchangeWait):
+    """The wait for the event exchange, which any process of the component may create."""
+
+    _log_event = "events wait for their missing exchange"
+
+    def begin_term(self, broker: Broker, session: RelaySession) -> None:
+        if self.is_foreign:
+            self.begin()
+
+    def holds_back(self, session: RelaySession) -> bool:
+        # Another process may have created the exchange, or this one before a restart.
         age = session.seconds_since_exchange_was_missing()
         if age is None:
             return False
@@ -51,10 +82,18 @@ class ExchangeWait:
         self._ends_at = monotonic() + seconds_left
         return seconds_left > 0
 
-    def _is_missing(self, broker: Broker) -> bool:
-        # If the broker forbids this check, the relay publishes. A failure restarts the wait.
-        is_missing = inspect_declaration(broker, foreign_exchange(self._name)).exists is False
-        if is_missing and not self._is_logged:
-            log.warning("events wait for their missing exchange", exchange=self._name)
-        self._is_logged = is_missing
+
+class PublicationExchangeWait(ExchangeWait):
+    """The wait for an entry of `PUBLICATION_EXCHANGES`. It outlasts the term of a relay."""
+
+    _log_event = "publications wait for their missing exchange"
+
+    def begin_term(self, broker: Broker, session: RelaySession) -> None:
+        if self._is_missing(broker, session) or session.was_exchange_missing(self._name):
+            self.begin()
+
+    def _is_missing(self, broker: Broker, session: RelaySession) -> bool:
+        is_missing = super()._is_missing(broker, session)
+        if is_missing:
+            session.record_obstacle(self._name, Obstacle.MISSING)
         return is_missing

@@ -8,8 +8,9 @@ from uuid import UUID
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY, OutboxRow
 from persistence.relay_session import RelaySession
+from worker.amqp.wire import AmqpMessage
 from worker.component import Component
-from worker.relay.publisher import PublishCounts, SentMessages
+from worker.relay.publisher import PublishCounts, SentMessages, encode_outgoing
 from worker.relay.returns import ReturnRecorder
 from worker.relay.unsendable import give_up_message
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV
@@ -37,6 +38,9 @@ class OutboxSource(ABC):
         may_have_more = len(rows) == limit or _total_body_length(rows) >= MAX_QUERY_PAGE_BYTES
         self.next_read_at = 0.0 if may_have_more else inf
         return rows
+
+    def encode(self, item: OutboxRow) -> AmqpMessage:
+        return encode_outgoing(self._component.settings, item.message, item.reply_to)
 
     @abstractmethod
     def settle(

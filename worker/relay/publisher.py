@@ -1,13 +1,14 @@
-"""Publishes events, replies or snapshots in batches, and handles the broker's errors."""
+"""Publishes one kind of message in batches, and handles the broker's errors."""
 
 from collections.abc import Hashable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from logging import ERROR, WARNING
 from math import inf
 from random import uniform
 from time import monotonic
 from typing import Any, Generic, NamedTuple, Protocol, TypeVar
 
+from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, Obstacle
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
@@ -19,7 +20,7 @@ from worker.amqp.reply_codes import (
     AMQP_NOT_FOUND,
     OUTAGE_REPLY_CODES,
 )
-from worker.amqp.wire import amqp_properties_for_outbox_message
+from worker.amqp.wire import AmqpMessage, amqp_properties_for_outbox_message
 from worker.relay.exchange_wait import ExchangeWait
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logs.logger import log
@@ -42,13 +43,6 @@ class PublishableMessage(Protocol):
     @property
     def id(self) -> Hashable:
         """The identifier of the message, which stays the same each time the message is read."""
-
-    @property
-    def reply_to(self) -> str | None:
-        """The queue that gets the message; None for the event exchange."""
-
-    @property
-    def message(self) -> OutgoingMessage: ...
 
     @property
     def headers(self) -> dict[str, Any]: ...
@@ -93,6 +87,9 @@ class Source(Protocol[Item]):
     def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
         """Return the next messages to publish. They repeat until they are recorded as published."""
 
+    def encode(self, item: Item) -> AmqpMessage:
+        """Return a message as it is published, or raise `Unsendable`."""
+
     def settle(
         self, session: RelaySession, sent: SentMessages[Item], seconds: float
     ) -> PublishCounts:
@@ -105,6 +102,17 @@ class Source(Protocol[Item]):
         """Close the source's own database connections. The next read reopens them."""
 
 
+def encode_outgoing(
+    settings: Settings, message: OutgoingMessage, reply_to: str | None
+) -> AmqpMessage:
+    """Address a message of our own format to a queue, or else to the event exchange."""
+    properties = amqp_properties_for_outbox_message(message, settings.component_name)
+    body = message.body.encode()
+    if reply_to is None:
+        return AmqpMessage(settings.event_exchange, message.type, body, properties)
+    return AmqpMessage("", reply_to, body, properties)
+
+
 @dataclass(frozen=True, kw_only=True)
 class PublishingPolicy:
     """The rules by which a publisher treats one kind of message.
@@ -114,6 +122,7 @@ class PublishingPolicy:
         uses_event_exchange: Whether the messages go to the event exchange. They are then published
             on the relay's main connection, which has declared it. Other kinds get a connection of
             their own, because a sender can cause messages for which the broker closes it.
+        exchange: The exchange of publications. Each has a publisher of its own.
         undelivered_log_level: The level at which messages that reach no queue are logged.
         max_internal_errors: After the broker has reported internal errors for this many messages
             in a row, the broker itself may be at fault. The publisher then pauses after each one.
@@ -121,6 +130,7 @@ class PublishingPolicy:
 
     kind: str
     uses_event_exchange: bool = False
+    exchange: str | None = None
     undelivered_log_level: int = WARNING
     max_internal_errors: float = MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW
 
@@ -131,6 +141,12 @@ EVENT_PUBLISHING_POLICY = PublishingPolicy(
 # A single sender can cause any number of errors, which must not slow down the replies to others.
 REPLY_PUBLISHING_POLICY = PublishingPolicy(kind=MESSAGE_KIND_REPLY, max_internal_errors=inf)
 SNAPSHOT_PUBLISHING_POLICY = PublishingPolicy(kind="snapshot")
+
+
+def publication_policy(exchange: str) -> PublishingPolicy:
+    """Return the policy for an entry of `PUBLICATION_EXCHANGES`. Answers are like replies."""
+    policy = PublishingPolicy(kind=MESSAGE_KIND_PUBLICATION, exchange=exchange)
+    return policy if exchange else replace(policy, max_internal_errors=inf)
 
 
 class BatchPublisher(Generic[Item]):
@@ -170,6 +186,9 @@ class BatchPublisher(Generic[Item]):
         self._tracing = tracing
         self._metrics = metrics
         self._exchange_wait = exchange_wait
+        self._log_fields = {"kind": policy.kind}
+        if policy.exchange is not None:
+            self._log_fields["exchange"] = policy.exchange
 
         self._broker: Broker | None = None
         self._channel: Publisher | None = None
@@ -200,13 +219,13 @@ class BatchPublisher(Generic[Item]):
             return inf
         return max(self._source.next_read_at, self._resume_at)
 
-    def begin_term(self, main: Broker) -> None:
+    def begin_term(self, main: Broker, session: RelaySession) -> None:
         """Prepare to publish, now that this relay is the leader and has a broker connection."""
         self._main = main
         if self._policy.uses_event_exchange:
             self._broker = main
-        if self._exchange_wait and not self._settings.declare_event_exchange:
-            self._exchange_wait.begin()
+        if self._exchange_wait:
+            self._exchange_wait.begin_term(main, session)
         self._source.request_read()
 
     def wake_up(self) -> None:
@@ -275,6 +294,8 @@ class BatchPublisher(Generic[Item]):
         if self._policy.uses_event_exchange:
             return self._main
         name = f"{self._settings.component_name} relay {self.kind}"
+        if self._policy.exchange:
+            name += f" {self._policy.exchange}"
         return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
 
     def _replace_channel_if_refused(self) -> None:
@@ -291,7 +312,7 @@ class BatchPublisher(Generic[Item]):
 
     def _publish_next_batch(self, session: RelaySession) -> None:
         wait = self._exchange_wait
-        if wait and (seconds := wait.seconds_left(self._main)):
+        if wait and (seconds := wait.seconds_left(self._main, session)):
             self._resume_at = monotonic() + seconds
             return
         items = self._source.read(session, self._batch_size)
@@ -317,7 +338,8 @@ class BatchPublisher(Generic[Item]):
         """Publish messages up to the first that cannot be sent; the rest go with the next batch."""
         for item in items:
             try:
-                self._sent.append((item, self._publish_one_message(channel, item)))
+                message = self._source.encode(item)
+                self._sent.append((item, channel.publish(*message)))
             except BrokerUnavailable:
                 raise
             except Unsendable as error:
@@ -326,14 +348,6 @@ class BatchPublisher(Generic[Item]):
             except Exception as error:  # Rows that other programs have written can raise anything.
                 self._source.give_up(item, f"{type(error).__name__}: {error}")
                 return
-
-    def _publish_one_message(self, channel: Publisher, item: Item) -> PublishStatus:
-        message = item.message
-        properties = amqp_properties_for_outbox_message(message, self._settings.component_name)
-        body = message.body.encode()
-        if item.reply_to is None:
-            return channel.publish(self._settings.event_exchange, message.type, body, properties)
-        return channel.publish("", item.reply_to, body, properties)
 
     # The broker's answers
 
@@ -344,8 +358,9 @@ class BatchPublisher(Generic[Item]):
         self._suspect_id = None
         seconds = monotonic() - self._sent_at
         self._metrics.summary.add({f"sent_{self.kind}": counts.confirmed}, seconds)
-        log.debug("relayed", kind=self.kind, messages=counts.confirmed)
+        log.debug("relayed", **self._log_fields, messages=counts.confirmed)
         if counts.refused:
+            self._record_obstacle(session, Obstacle.REFUSED)
             self._batch_size = 1  # Queues that accept a refused message get it again each time.
             reason = f"{counts.refused} of {size}; is a queue full?"
             self._log_and_back_off("the broker refuses messages", reason)
@@ -354,7 +369,7 @@ class BatchPublisher(Generic[Item]):
         self._batch_size = min(MAX_PUBLISH_BATCH_SIZE, 2 * self._batch_size)
         self._resume_at = 0.0
         if self._logged_reasons:
-            log.info("the broker takes messages again", kind=self.kind)
+            log.info("the broker takes messages again", **self._log_fields)
             self._logged_reasons.clear()
             self._backoff.reset()
 
@@ -396,7 +411,7 @@ class BatchPublisher(Generic[Item]):
         self._source.request_read()
         self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
         if error.code in OUTAGE_REPLY_CODES or self._idle_losses_in_a_row > 1:
-            self._handle_broker_outage(error)
+            self._handle_broker_outage(session, error)
             return
         self._batch_size = 1
         if len(sent) == 1:
@@ -416,12 +431,16 @@ class BatchPublisher(Generic[Item]):
             if self._internal_errors_in_a_row >= self._policy.max_internal_errors:
                 self._log_and_back_off("the broker takes nothing of what it is sent", str(error))
 
-    def _handle_broker_outage(self, error: BrokerUnavailable) -> None:
-        is_exchange_foreign = not self._settings.declare_event_exchange
+    def _handle_broker_outage(self, session: RelaySession, error: BrokerUnavailable) -> None:
+        wait = self._exchange_wait
         if error.code == AMQP_ACCESS_REFUSED:
+            # If a topic permission refuses one key, earlier messages of its batch would repeat.
+            self._batch_size = 1
+            self._record_obstacle(session, Obstacle.FORBIDDEN)
             self._log_and_back_off("messages may not be published", str(error))
-        elif error.code == AMQP_NOT_FOUND and self._exchange_wait and is_exchange_foreign:
-            self._exchange_wait.begin()
+        elif error.code == AMQP_NOT_FOUND and wait and wait.is_foreign:
+            wait.begin()
+            self._record_obstacle(session, Obstacle.MISSING)
             self._log_and_back_off("messages wait for the broker", str(error))
         elif self._policy.uses_event_exchange:
             # End the term, because the next one declares the exchange again. Only after an outage
@@ -432,10 +451,14 @@ class BatchPublisher(Generic[Item]):
         else:
             self._log_and_back_off("messages wait for the broker", str(error))
 
+    def _record_obstacle(self, session: RelaySession, obstacle: Obstacle) -> None:
+        if self._policy.exchange is not None:
+            session.record_obstacle(self._policy.exchange, obstacle)
+
     def _log_and_back_off(self, log_event: str, reason: str) -> None:
         """Schedule the next publishing attempt after a backoff, and log each new error once."""
         if self._logged_reasons.add_if_new(f"{log_event}: {reason}"):
-            log.warning(log_event, kind=self.kind, error=reason)
+            log.warning(log_event, **self._log_fields, error=reason)
         jitter = uniform(1, 1.2)  # noqa: S311 - no secret
         self._resume_at = monotonic() + jitter * self._backoff.next_delay()
         self._source.request_read()

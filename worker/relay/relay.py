@@ -12,19 +12,22 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
+from persistence.outbox.publications import check_publications_changeable
 from persistence.outbox.store import check_outbox_deletable
 from persistence.processes.states import ProcessState
 from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.relay.exchange_wait import ExchangeWait
+from worker.relay.exchange_wait import EventExchangeWait, ExchangeWait, PublicationExchangeWait
 from worker.relay.outbox_source import EventSource, ReplySource
+from worker.relay.publication_source import PublicationSource
 from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
     REPLY_PUBLISHING_POLICY,
     SNAPSHOT_PUBLISHING_POLICY,
     BatchPublisher,
+    publication_policy,
 )
 from worker.relay.purger import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.relay.snapshot_source import SnapshotSource
@@ -68,7 +71,9 @@ class Relay:
         about = "1 while this relay is the one that works."
         health.metrics.add_callback_gauge("relay_leader", about, lambda: health.is_active)
         self._topology = TopologyDeclarer(self._settings, "exchange", self._wait_for_new_exchange)
-        self._exchange_wait = ExchangeWait(self._settings.event_exchange)
+        self._exchange_wait = EventExchangeWait(
+            self._settings.event_exchange, is_foreign=not self._settings.declare_event_exchange
+        )
         self._publishers = _create_publishers(component, health.metrics, self._exchange_wait)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, self._pause)
         handled = DatabaseUnavailable, TransactionConflict, StatementRefused
@@ -115,6 +120,8 @@ class Relay:
         check_database_is_supported(database)
         # Lead only if rows can be deleted. Otherwise each term would publish the same ones.
         check_outbox_deletable(database, self._settings.component_name)
+        if self._component.definition.publication_exchanges:
+            check_publications_changeable(database)
 
     def _wait_for_leadership(self, session: RelaySession) -> None:
         lowest = None
@@ -152,7 +159,7 @@ class Relay:
             if (fileno := session.fileno()) is not None:
                 broker.watch(fileno, self._expect_notifications)
             for publisher in self._publishers:
-                publisher.begin_term(broker)
+                publisher.begin_term(broker, session)
                 stack.callback(publisher.end_term, session)
             stack.callback(self._purger.close)
             self._retry_broker.record_recovery()
@@ -218,8 +225,13 @@ def _create_publishers(
 ) -> list[BatchPublisher[Any]]:
     settings = component.settings
     shared = settings, component.tracing, metrics
-    return [
+    publishers: list[BatchPublisher[Any]] = [
         BatchPublisher(EventSource(component, metrics), EVENT_PUBLISHING_POLICY, *shared, wait),
         BatchPublisher(ReplySource(component, metrics), REPLY_PUBLISHING_POLICY, *shared),
         BatchPublisher(SnapshotSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
     ]
+    for name in component.definition.publication_exchanges:
+        source = PublicationSource(component, metrics, name)
+        own_wait = PublicationExchangeWait(name) if name else None
+        publishers.append(BatchPublisher(source, publication_policy(name), *shared, own_wait))
+    return publishers

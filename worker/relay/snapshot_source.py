@@ -20,10 +20,10 @@ from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
 from schemas.codec import EncodedEvent, MessageCodec
 from schemas.json_body import to_compact_json
-from worker.amqp.wire import SCHEMA_VERSION_HEADER, to_storable_text
+from worker.amqp.wire import SCHEMA_VERSION_HEADER, AmqpMessage, to_storable_text
 from worker.component import Component
 from worker.definition.aggregate import Aggregate
-from worker.relay.publisher import PublishCounts, SentMessages
+from worker.relay.publisher import PublishCounts, SentMessages, encode_outgoing
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 
@@ -186,6 +186,9 @@ class SnapshotSource:
             else:
                 self._mark_snapshot_stopped(f"{type(error).__name__}: {error}")
             return []
+
+    def encode(self, item: SnapshotMessage) -> AmqpMessage:
+        return encode_outgoing(self._component.settings, item.message, item.reply_to)
 
     def settle(
         self,

@@ -1,20 +1,39 @@
-"""Turns an outbox row that cannot be published into a dead letter, and back into a row."""
+"""Turns a message that cannot be published into a dead letter, and back into a row."""
 
 import json
+from collections.abc import Mapping, Sequence
 from typing import Any
+from uuid import UUID
 
-from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE, DeadLetter
+from domain.publication import checked_name
+from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE_HEADER
+from persistence.dead_letters.store import (
+    DEAD_LETTER_KIND_UNSENDABLE,
+    PUBLICATION_PROPERTY,
+    DeadLetter,
+    DeadLetterView,
+)
+from persistence.outbox.publications import EncodedPublication, PublicationRow
 from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage, StoredCommand
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import CAUSATION_HEADER, to_storable_text
 from worker.component import Component
 from worker.processing.log_lines import outgoing_message_log_line
+from worker.runtime.exceptions import NotReplayable
 from worker.runtime.logs.logger import log
 
 # A property of the dead letter: `event` or `reply`. A command has none.
 DEAD_LETTER_SENT_AS_KEY = "sent-as"
+
+
+def is_outgoing(properties: Mapping[str, Any]) -> bool:
+    """Tell by its properties whether a dead letter is an event, a reply or a publication."""
+    return DEAD_LETTER_SENT_AS_KEY in properties or PUBLICATION_PROPERTY in properties
+
+
+# Events and replies
 
 
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
@@ -57,3 +76,75 @@ def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
     except (ValueError, RecursionError):  # JSON cannot express them, such as an infinite number.
         properties["headers"] = to_storable_text(message.headers)
     return properties
+
+
+# Publications
+
+
+def set_publications_aside(
+    component: Component, rows: Sequence[PublicationRow], reason: str
+) -> int:
+    """Replace publications by dead letters, and return how many of them were still there."""
+    with component.unit_of_work() as unit:
+        removed = batch_of(unit).publications.remove(rows)
+        for row in removed:
+            unit.dead_letters.add(_to_dead_letter(row.publication, reason))
+        unit.commit()
+    return len(removed)
+
+
+def _to_dead_letter(publication: EncodedPublication, reason: str) -> DeadLetter:
+    # A replay by 0.8 would make an event of a dead letter with `sent-as`, and perhaps a command of
+    # one with a `type`. Without both, it leaves the dead letter alone.
+    properties = {
+        "headers": {
+            AGGREGATE_TYPE_HEADER: publication.aggregate_type,
+            AGGREGATE_ID_HEADER: publication.aggregate_id,
+        },
+        PUBLICATION_PROPERTY: {
+            "exchange": publication.exchange,
+            "routing_key": publication.routing_key,
+            "mandatory": publication.mandatory,
+            "properties": publication.properties,
+        },
+    }
+    own: object = publication.properties  # Another program may have written the row.
+    type_ = own.get("type") if isinstance(own, dict) else None
+    return DeadLetter(
+        kind=DEAD_LETTER_KIND_UNSENDABLE,
+        reason=to_storable_text(
+            f"A publication for the exchange {publication.exchange!r}. {reason}"
+        ),
+        command=StoredCommand(publication.body, properties),
+        command_id=publication.command_id,
+        type=None if type_ is None else to_storable_text(type_),
+    )
+
+
+def publication_in(component: Component, letter: DeadLetterView) -> EncodedPublication:
+    """Return the publication that a dead letter holds.
+
+    Raises:
+        NotReplayable: Its exchange is not listed, or it has been edited and is incomplete.
+    """
+    try:
+        stored = letter.properties[PUBLICATION_PROPERTY]
+        headers = letter.properties["headers"]
+        publication = EncodedPublication(
+            exchange=stored["exchange"],
+            routing_key=checked_name(stored["routing_key"], "The routing key"),
+            mandatory=bool(stored["mandatory"]),
+            properties=dict(stored["properties"]),
+            body=letter.body,
+            is_json=False,
+            aggregate_type=to_storable_text(headers[AGGREGATE_TYPE_HEADER]),
+            aggregate_id=to_storable_text(headers[AGGREGATE_ID_HEADER]),
+            command_id=UUID(str(letter.command_id)),
+        )
+    except (KeyError, TypeError, ValueError) as error:
+        raise NotReplayable("It is a publication whose properties are damaged.") from error
+    if publication.exchange not in component.definition.publication_exchanges:
+        raise NotReplayable(
+            f"Its exchange {publication.exchange!r} is not in PUBLICATION_EXCHANGES."
+        )
+    return publication

@@ -12,6 +12,7 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTE
 from persistence.engine.database import Database
 from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.operations.status import Backlog, read_backlog
+from persistence.outbox.publications import read_oldest_publications
 from persistence.processes.reports import PROCESS_ROLES
 from persistence.processes.states import ProcessState
 from persistence.waiting.reports.states import WaitState
@@ -38,6 +39,7 @@ class BacklogMetrics(Collector):
         component_name: str,
         check_database: Callable[[], str | None],
         task_types: Iterable[str] = (),
+        publication_exchanges: Sequence[str] = (),
     ) -> None:
         """Create the collector.
 
@@ -46,11 +48,14 @@ class BacklogMetrics(Collector):
             component_name: The name of the component.
             check_database: Returns a description of any other database problem, or None.
             task_types: The types of tasks whose gauges are 0 while no such task is stored.
+            publication_exchanges: The same for exchanges. Without any, publications are not read.
         """
         self._database = database
         self._component_name = component_name
         self._check_database = check_database
         self._empty_task_statuses = {name: TaskTypeStatus(name) for name in task_types}
+        self._exchanges = publication_exchanges
+        self._publication_ages: dict[str, float] = {}  # as the latest reading has found them
         self._query_lock = Lock()
         self._is_reachable = True  # as the latest reading has found it
 
@@ -76,6 +81,13 @@ class BacklogMetrics(Collector):
             "Age of the oldest unsent event; 0 if there is none.",
             backlog.oldest_event or 0.0,
         )
+        if self._exchanges:
+            yield build_metric_family(
+                "oldest_unsent_publication_seconds",
+                "Age of the oldest unsent publication, by exchange; 0 if there is none.",
+                self._publication_ages,
+                "exchange",
+            )
         yield build_metric_family(
             "outbox_messages", "Events and replies to be sent.", backlog.outbox
         )
@@ -178,6 +190,8 @@ class BacklogMetrics(Collector):
     def _read_backlog(self) -> Backlog | None:
         backlog = None
         try:
+            if self._exchanges:
+                self._publication_ages = self._read_publication_ages()
             backlog = read_backlog(self._database, self._component_name)
         except SLOW_QUERY_ERRORS:
             # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
@@ -188,3 +202,7 @@ class BacklogMetrics(Collector):
         else:
             self._is_reachable = True
         return backlog
+
+    def _read_publication_ages(self) -> dict[str, float]:
+        oldest = read_oldest_publications(self._database, self._component_name)
+        return dict.fromkeys(self._exchanges, 0.0) | {each.exchange: each.age for each in oldest}

@@ -28,7 +28,7 @@ MetricValueCallback = Callable[[], MetricValue | None]
 # Senders can write any type, so all unknown ones share a label. That bounds the number of series.
 UNKNOWN_COMMAND_TYPE_LABEL = "unknown"
 # `retry` counts waiting commands that became due, except follow-ups at their first attempt.
-OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot")
+OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot", "publication")
 
 _BATCH_SIZE_BUCKETS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
 # None is below one second, which is the resolution of AMQP timestamps.

@@ -10,6 +10,7 @@ from domain import Repository
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
+from domain.publication import Publication
 
 
 class Saved(NamedTuple):
@@ -40,6 +41,7 @@ class MemoryRepository(Repository[Any]):
         saved: All saved events, in order.
         follow_ups: All follow-ups that handlers have scheduled, in order.
         id_type: With `int` or `str`, ids are checked as a database's repository checks them.
+        publications: All publications that handlers have added, in order.
 
     Example:
         ```python
@@ -56,6 +58,7 @@ class MemoryRepository(Repository[Any]):
     _loaded_dtos: dict[AggregateId, Any] = field(default_factory=dict)
     follow_ups: list[FollowUp] = field(default_factory=list)
     id_type: AggregateIdType = UUID
+    publications: list[Publication] = field(default_factory=list)
 
     def find(self, aggregate_id: AggregateId) -> Any:
         """Load an aggregate. Changes to it do not reach `dtos` until it is saved.
@@ -100,6 +103,17 @@ class MemoryRepository(Repository[Any]):
             follow_ups: The commands that a handler has added with `Change.then`.
         """
         self.follow_ups.extend(follow_ups)
+
+    def add_publications(
+        self, publications: Sequence[Publication], aggregate_id: AggregateId | None
+    ) -> None:
+        """Append publications to `publications`, without their defaults.
+
+        Args:
+            publications: The messages that a handler has added with `Change.then`.
+            aggregate_id: Is ignored.
+        """
+        self.publications.extend(publications)
 
     def remove(self, aggregate: Any, events: Sequence[Event]) -> None:
         """Delete an aggregate, and append its last events to `saved`.

@@ -5,7 +5,9 @@ from datetime import datetime
 from typing import Any
 
 from domain.messages import RunSchedule, Task
+from domain.publication import Publication
 from worker.testing.follow_ups import WaitingFollowUp
+from worker.testing.publications import read_publications
 from worker.testing.tasks import TaskResult
 from worker.testing.timeline import Timeline
 
@@ -33,6 +35,15 @@ class TimedScenario(ABC):
     def tasks(self) -> list[Any]:
         """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
         return self._timeline.tasks
+
+    @property
+    def publications(self) -> list[Publication]:
+        """A new list of all publications so far, the oldest first.
+
+        Their `message_id`, `correlation_id` and `content_type` are filled in. Each still equals a
+        `Publication` that leaves these out.
+        """
+        return read_publications(self._timeline.component.database)
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
         """End a task with a result that the test gives. Its handler is not called.

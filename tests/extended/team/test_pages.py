@@ -71,6 +71,6 @@ def test_a_reaction_gets_a_subclass_of_its_event():
 
     seen = []
     (event,) = BookingHandler(MemoryRepository(Booking, "booking")).handle(Book(booking_id=1))
-    Reaction(react).follow_ups([SavedEvent(event, "booking", 1, 1)])
+    Reaction(react).answer([SavedEvent(event, "booking", 1, 1)])
     assert seen == [(False, True)]
     assert "a subclass of yours" in pages.page_path("reference/reactions.md").read_text()

@@ -47,6 +47,7 @@ cli = OrderedCliGroup(
         operating.watch,
         operating.send,
         operating.republish,
+        operating.set_aside,
         operating.snapshot,
         operating.audit,
         running.run,

@@ -269,6 +269,17 @@ republish = lazy_cli_command(
     ],
 )
 
+set_aside = lazy_cli_command(
+    "set-aside",
+    "set_aside:set_publications_aside",
+    help="""Turn the unsent publications of an exchange into dead letters.
+
+    EXCHANGE need not be in PUBLICATION_EXCHANGES any more. Its subscribers do not get these
+    publications, unless you replay them, and then only after newer ones.
+    """,
+    params=[Argument(["exchange"]), YES_OPTION, AUDIT_ACTOR_OPTION],
+)
+
 snapshot = lazy_cli_command(
     "snapshot",
     "operations:send_snapshot",

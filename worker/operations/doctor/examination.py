@@ -68,6 +68,7 @@ from worker.operations.doctor.processes import (
     check_readiness_endpoints,
     report_unknown_queue_consumers,
 )
+from worker.operations.doctor.publications import check_publication_exchanges, check_publications
 from worker.operations.doctor.queue_status import read_queue_status
 from worker.operations.doctor.queues import (
     check_queue_existence_and_usage,
@@ -112,7 +113,7 @@ def examine(settings: Settings) -> DoctorReport:
 
 
 def _import_sources_if_possible() -> ForeignSources:
-    """Return the sources of the project's subscriptions; none if it cannot be imported."""
+    """Return the project's foreign queues and exchanges; none if it cannot be imported."""
     try:
         return import_definition().foreign_sources
     except Exception:  # A project's module can raise anything. `examine_settings` reports it.
@@ -156,6 +157,8 @@ def run_database_checks(
             yield from check_schedule(status)
         subscriptions = component.definition.subscriptions
         yield from check_ignored_events(reader, settings.component_name, subscriptions)
+        exchanges = component.definition.publication_exchanges
+        yield from check_publications(reader, settings.component_name, exchanges)
     else:
         yield BACKLOG_CHECK_SUBJECT.unknown(
             "component-unchecked",
@@ -254,6 +257,7 @@ def _check_connected_broker(
     yield from check_command_exchange(broker, management, settings, report)
     if sources.bindings:
         yield from _inspect_subscriptions(broker, management, sources.bindings, settings, report)
+    yield from check_publication_exchanges(broker, sources.publication_exchanges)
     report.foreign_queues = read_foreign_queues(broker, management, sources.queues)
 
 

@@ -15,6 +15,10 @@ from worker.settings import Settings
 _PURPOSE_BY_PERMISSION = {"configure": "declare it", "read": "consume it", "write": "publish to it"}
 _PURPOSE_OF_WRITING_TO_A_QUEUE = "bind it"
 _PURPOSE_OF_READING_AN_EXCHANGE = "bind to it"
+_ADD_OTHER_PERMISSIONS = (
+    ". This command replaces all permissions of the user, so add any that ON_START or another"
+    " program needs"
+)
 
 
 def check_rabbitmq_permissions(
@@ -29,6 +33,9 @@ def check_rabbitmq_permissions(
     for name in sources.queues:
         if not topology.may_read(broker, name):
             missing_permissions.append(("read", f"queue {name!r}"))
+    for name in sources.publication_exchanges:
+        if not topology.may_write(broker, name):
+            missing_permissions.append(("write", f"exchange {name!r}"))
     for permission, resource in missing_permissions:
         purpose = _PURPOSE_BY_PERMISSION[permission]
         if permission == "write" and resource.startswith("queue"):
@@ -40,6 +47,8 @@ def check_rabbitmq_permissions(
             f" The user {user!r} has no {permission} permission on {resource}, needed to {purpose}."
         )
         advice = "Set DECLARE=false, or grant it" if permission == "configure" else "Grant it"
+        if sources.queues or sources.publication_exchanges:
+            advice += _ADD_OTHER_PERMISSIONS
         remedy = f"{advice}: {rabbitmqctl_set_permissions_command(settings, sources)}"
         yield BROKER_CHECK_SUBJECT.wrong("permission-missing", sentence, remedy)
     if missing_permissions:
@@ -149,6 +158,7 @@ def rabbitmqctl_set_permissions_command(
             write.append(re.escape(queue.name))
             read += sorted({re.escape(binding.exchange) for binding in sources.bindings})
     read += map(re.escape, sources.queues)
+    write += map(re.escape, sources.publication_exchanges)
     node = parse_first_amqp_url(settings.amqp_url)
     patterns = shlex.join(map(match_any, (configure, write, read)))
     return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {patterns}"

@@ -15,7 +15,7 @@ from worker.component import Component
 from worker.dispatch import noop_heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import CommandDecoder
-from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+from worker.relay.unsendable import is_outgoing
 
 _PlacedMessages = Iterator[tuple[str, ReceivedMessage]]  # each after the name of its place
 
@@ -73,6 +73,6 @@ def _dead_letters(component: Component, database: Database) -> _PlacedMessages:
     name = component.settings.component_name
     for letter in DeadLetterReader(database, name).walk(ALL_DEAD_LETTERS):
         message = message_from_stored_command(StoredCommand(letter.body, letter.properties))
-        is_command = not (message.is_foreign_event or DEAD_LETTER_SENT_AS_KEY in letter.properties)
+        is_command = not (message.is_foreign_event or is_outgoing(letter.properties))
         if is_command and letter.is_whole and letter.kind not in _FAILURE_KINDS_REFUSED_ON_ARRIVAL:
             yield "dead letters", message

@@ -156,7 +156,7 @@ class PublisherHarness:
             source, POLICIES[kind], component.settings, Tracing(), self.metrics
         )
         monkeypatch.setattr(outbox_source, "give_up_message", give_up)  # no database here
-        self.publisher.begin_term(self.main)  # type: ignore[arg-type]
+        self.publisher.begin_term(self.main, self.session)  # type: ignore[arg-type]
 
     def _open(self, *arguments: Any, **options: Any) -> FakeBroker:
         self.brokers.append(FakeBroker())
@@ -530,7 +530,7 @@ def test_a_suspicion_outlives_the_term(events):
         events.main.lost = BrokerUnavailable("internal error", 541)
         events.publisher.end_term(events.session)
         events.main.lost = None
-        events.publisher.begin_term(events.main)
+        events.publisher.begin_term(events.main, events.session)
     assert events.given_up == [1]
 
 
@@ -623,7 +623,7 @@ def test_events_for_a_new_exchange_are_read_again_only_after_the_wait(events, mo
     missing_at = events.clock.now
     monkeypatch.setattr(exchange_wait, "monotonic", lambda: events.clock.now)
     events.session.seconds_since_exchange_was_missing = lambda: events.clock.now - missing_at
-    events.publisher._exchange_wait = exchange_wait.ExchangeWait("events")
+    events.publisher._exchange_wait = exchange_wait.EventExchangeWait("events", is_foreign=False)
     for number in (1, 2):
         events.store(event(number))
         events.send()

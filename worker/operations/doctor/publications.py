@@ -1,0 +1,83 @@
+"""Checks that the exchanges of publications exist, and that their publications are sent."""
+
+import shlex
+from collections.abc import Collection, Sequence
+
+from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
+from persistence.outbox.publications import Obstacle, OldestPublication, read_oldest_publications
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import foreign_exchange
+from worker.amqp.topology import inspect_declaration
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    MAX_DELAY_SECONDS,
+    TOPOLOGY_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+)
+from worker.runtime.units import format_duration
+
+_DECLARE_IT = (
+    "Have its owner declare and bind it. If that was the consumer which this component replaces, do"
+    " it in ON_START, and grant the permission configure on it before you restart. The relay"
+    " publishes five seconds after it appears."
+)
+_CAUSE_AND_REMEDY_BY_OBSTACLE: dict[str | None, tuple[str, str]] = {
+    Obstacle.MISSING: ("The relay has found it missing.", _DECLARE_IT),
+    Obstacle.FORBIDDEN: (
+        "The relay may not publish to it.",
+        "Grant the relay's user the write permission on it. If the user has that, the relay's log"
+        " names the cause, such as a routing key that its topic permissions lack.",
+    ),
+    Obstacle.REFUSED: (
+        "A queue refuses them, and is probably full.",
+        "Let that queue's subscriber catch up, or raise its limit. `rabbitmqctl list_queues name"
+        " messages arguments policy` helps to find it.",
+    ),
+}
+_UNKNOWN_CAUSE_AND_REMEDY = (
+    "No relay has noted a cause.",
+    "Check that a relay is active, and that its release lists this exchange. Then read its log.",
+)
+
+
+def check_publication_exchanges(broker: Broker, names: Sequence[str]) -> FindingIterator:
+    """Report each exchange of `PUBLICATION_EXCHANGES` that does not exist."""
+    for name in names:
+        if inspect_declaration(broker, foreign_exchange(name)).exists is False:
+            yield TOPOLOGY_CHECK_SUBJECT.wrong(
+                "publication-exchange-missing",
+                f"The exchange {name!r} is missing. Its publications wait until it exists.",
+                f"{_DECLARE_IT} If it has never existed, check PUBLICATION_EXCHANGES.",
+            )
+
+
+def check_publications(
+    database: Database, component_name: str, listed: Collection[str]
+) -> FindingIterator:
+    """Report each exchange whose publications are stuck or late, even if it is not listed."""
+    oldest = read_oldest_publications(database, component_name)
+    problems = [finding for each in oldest if (finding := _judge(each, listed))]
+    yield from problems
+    if listed and not problems:
+        yield BACKLOG_CHECK_SUBJECT.ok("publications-on-time", "No publication is late.")
+
+
+def _judge(oldest: OldestPublication, listed: Collection[str]) -> CheckFinding | None:
+    subject = f"Publications for the exchange {oldest.exchange!r}"
+    age = f"The oldest has waited for {format_duration(oldest.age)}."
+    set_aside = f"{cli_program_name()} set-aside {shlex.quote(oldest.exchange)}"
+    last_resort = f"If nobody needs them, `{set_aside}` turns them into dead letters."
+    if oldest.exchange not in listed:
+        return BACKLOG_CHECK_SUBJECT.wrong(
+            "publications-unlisted",
+            f"{subject} are not sent. This release lacks it in PUBLICATION_EXCHANGES. {age}",
+            f"Run a release that lists it until they are sent. {last_resort}",
+        )
+    if oldest.obstacle is None and oldest.age <= MAX_DELAY_SECONDS:
+        return None
+    cause, remedy = _CAUSE_AND_REMEDY_BY_OBSTACLE.get(oldest.obstacle, _UNKNOWN_CAUSE_AND_REMEDY)
+    return BACKLOG_CHECK_SUBJECT.wrong(
+        "publications-late", f"{subject} wait. {cause} {age}", f"{remedy} {last_resort}"
+    )

@@ -1,0 +1,39 @@
+"""Shows a test the publications that were stored."""
+
+import json
+from dataclasses import fields
+
+from domain.publication import Publication
+from persistence.engine.database import Database
+from persistence.outbox.publications import EncodedPublication, read_all_publications
+
+_FIELDS_WITH_DERIVED_DEFAULT = ("message_id", "correlation_id", "content_type")
+
+
+class StoredPublication(Publication):
+    """A publication with its defaults filled in. It also equals one that leaves them out."""
+
+    __hash__ = Publication.__hash__
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Publication):
+            return NotImplemented
+        left_out = {name for name in _FIELDS_WITH_DERIVED_DEFAULT if getattr(other, name) is None}
+        names = (each.name for each in fields(Publication) if each.name not in left_out)
+        return all(getattr(self, name) == getattr(other, name) for name in names)
+
+
+def read_publications(database: Database) -> list[Publication]:
+    """Return all publications in the database of a test, the oldest first."""
+    return [_decode(each) for each in read_all_publications(database)]
+
+
+def _decode(stored: EncodedPublication) -> Publication:
+    properties = {name: value for name, value in stored.properties.items() if name != "timestamp"}
+    return StoredPublication(
+        exchange=stored.exchange,
+        routing_key=stored.routing_key,
+        body=json.loads(stored.body) if stored.is_json else stored.body,
+        mandatory=stored.mandatory,
+        **properties,
+    )
