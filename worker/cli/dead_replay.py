@@ -219,6 +219,6 @@ def _replay_in_batches(
     click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
-    without_result = len(replay.dropped) + len(replay.dates)
+    without_result = len(replay.dropped) + len(replay.dates) + len(replay.outgoing_ids)
     if operation.applied + operation.rejected + without_result < operation.asked:
         sys.exit(1)

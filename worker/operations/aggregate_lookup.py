@@ -31,7 +31,7 @@ from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.headers import read_schema_version
 from worker.processing.translation import EventTranslator
-from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY, is_outgoing
+from worker.relay.unsendable import is_outgoing
 from worker.runtime.exceptions import InvalidInput
 
 
@@ -168,9 +168,10 @@ def aggregate_key_of_dead_letter(component: Component, letter: DeadLetterView) -
     """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
 
     The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
-    the aggregate is unknown, it is the id of the dead letter.
+    the aggregate is unknown, it is the id of the dead letter. So it is for a publication, whose
+    order the relay keeps.
     """
-    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
+    if is_outgoing(letter.properties):
         return letter.properties.get(AGGREGATE_KEY_PROPERTY) or letter.id
     aggregate = aggregate_of_dead_letter(component, letter)
     return (aggregate.type, aggregate.id) if aggregate else letter.id

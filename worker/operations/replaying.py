@@ -96,6 +96,8 @@ class Replay:
             deleted, and count as `sent`.
         dates: The future dates for which commands wait, by the ids of their dead letters. These
             count only as `sent`, too.
+        outgoing_ids: The dead letters of events, replies and publications that have returned to the
+            outbox. So do these.
 
     Example:
         >>> replay = Replay(component, ids, watch=lambda operation, idle_seconds: None)
@@ -124,6 +126,7 @@ class Replay:
         self.left: dict[int, str] = {}
         self.dropped: dict[int, str] = {}
         self.dates: dict[int, datetime] = {}
+        self.outgoing_ids: set[int] = set()
 
     def run(self, actor: str, selection: dict[str, Any]) -> Operation:
         """Record the start of the replay, send its dead letters again, and wait for the results.
@@ -205,6 +208,9 @@ class Replay:
             remarks.append(f"Deleted {letters} of events that are duplicates or cause no command.")
         if self.dates:
             remarks.append(describe_dated_commands(len(self.dates)))
+        if self.outgoing_ids:
+            messages = format_count_with_noun(len(self.outgoing_ids), "message")
+            remarks.append(f"Put {messages} back for the relay to publish.")
         return " ".join(remarks) or None
 
     def _record_end(self, state: str, reason: str | None) -> None:
@@ -231,6 +237,7 @@ class Replay:
             is_last_task_attempt=True,
             drop_reasons=self.dropped,
             dates=self.dates,
+            outgoing_ids=self.outgoing_ids,
         )
         for batch in plan_replay_batches(
             self._letter_ids, self._aggregate_keys_by_letter_id, self._batch_sizes()

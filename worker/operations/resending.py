@@ -44,6 +44,7 @@ class DeadLetterResender:
         is_last_task_attempt: Whether a task gets one attempt. Otherwise `retry_for` begins anew.
         drop_reasons: Collects why dead letters of events were deleted without a command, by id.
         dates: Collects the future dates for which sent commands wait, by the id of the dead letter.
+        outgoing_ids: Collects the ids of the dead letters that have returned to the outbox.
     """
 
     component: Component
@@ -54,6 +55,7 @@ class DeadLetterResender:
     is_last_task_attempt: bool = False
     drop_reasons: dict[int, str] = field(default_factory=dict)
     dates: dict[int, datetime] = field(default_factory=dict)
+    outgoing_ids: set[int] = field(default_factory=set)
 
     def send(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
         """Resend dead letters in one transaction, or singly on a conflict. Return the commands."""
@@ -113,6 +115,7 @@ class DeadLetterResender:
         self.skip_reasons.update(skip_reasons)
         self.drop_reasons.update(drop_reasons)
         self.dates.update(dates)
+        self.outgoing_ids.update(each for each in sent if prepared[each][1] is None)
         return [command for command in sent.values() if command]
 
     def _correct_and_decode(

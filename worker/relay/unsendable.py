@@ -25,12 +25,12 @@ from worker.runtime.exceptions import NotReplayable
 from worker.runtime.logs.logger import log
 
 # A property of the dead letter: `event` or `reply`. A command has none.
-DEAD_LETTER_SENT_AS_KEY = "sent-as"
+_SENT_AS_PROPERTY = "sent-as"
 
 
 def is_outgoing(properties: Mapping[str, Any]) -> bool:
     """Tell by its properties whether a dead letter is an event, a reply or a publication."""
-    return DEAD_LETTER_SENT_AS_KEY in properties or PUBLICATION_PROPERTY in properties
+    return _SENT_AS_PROPERTY in properties or PUBLICATION_PROPERTY in properties
 
 
 # Events and replies
@@ -68,7 +68,7 @@ def return_dead_letter_to_outbox(
 
 def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
     message = row.message
-    properties = {DEAD_LETTER_SENT_AS_KEY: kind, **message._asdict(), "reply_to": row.reply_to}
+    properties = {_SENT_AS_PROPERTY: kind, **message._asdict(), "reply_to": row.reply_to}
     properties["aggregate_id"] = row.aggregate_id and str(row.aggregate_id)
     del properties["type"], properties["body"]  # A dead letter has columns for them.
     try:
