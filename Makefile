@@ -33,7 +33,7 @@ TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL) --durations=10
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-others demo example example-test run test test-extended test-all test-python test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
+.PHONY: help setup setup-others demo example example-wallet example-test run test test-extended test-all test-python test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,12 +60,16 @@ demo: .venv/runnable ## the whole story on your terminal; stops what it starts
 example: setup ## examples/shop: one order of each fate (ARGS=--keep: keep it running)
 	@$(PYTHON) -m tools.example $(ARGS)
 
+example-wallet: setup ## examples/wallet: a hand-written consumer and its replacement, under the same kills
+	@$(PYTHON) -m tools.wallet $(ARGS)
+
 # `lint` formats and lints them. mypy runs here, where it finds the component and its cache.
-example-test: setup ## the types and scenarios of examples/shop and examples/shipping
+example-test: setup ## the types and scenarios of the projects in examples
 	@for project in shop shipping; do \
 		$(PYTHON) -m mypy --strict examples/$$project/$$project examples/$$project/tests || exit; \
 		(cd examples/$$project && "$(abspath $(PYTHON))" -m pytest -q) || exit; \
 	done
+	@cd examples/wallet && "$(abspath $(PYTHON))" -m pytest -q
 
 run: .venv/runnable ## keep the component running, always with what was saved last
 	@echo "Starting ..."

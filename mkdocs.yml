@@ -84,7 +84,7 @@ nav:
           - Call async code of your service: how-to/async-service.md
           - Use it with Django: how-to/django.md
           - Send commands from another system: how-to/send-from-other-libraries.md
-          - Adopt it in an existing service: how-to/adopt.md
+          - Replace a hand-written consumer: how-to/adopt.md
       - Develop:
           - Add a setting: how-to/own-settings.md
           - Add logs, metrics and error reports: how-to/log-and-report-errors.md
@@ -124,6 +124,7 @@ nav:
           - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
           - Subscriptions: reference/subscriptions.md
+          - Publications: reference/publications.md
           - Client: reference/client.md
           - Sending in a transaction: reference/incoming-commands.md
           - Testing: reference/testing.md

@@ -14,6 +14,15 @@ groups:
           description: "Subscribers receive events late. Check that a relay is active and that RabbitMQ accepts messages."
           runbook_url: https://docs.example.com/how-to/runbooks.html#events-unsent
           console_url: https://console.example.com/
+      - alert: ComponentPublicationsUnsent
+        expr: max by (component, exchange) (component_oldest_unsent_publication_seconds) > 60
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.component }}: a publication for the exchange '{{ $labels.exchange }}' has waited for {{ $value | humanizeDuration }}."
+          description: "The exchange may be missing or forbidden, or one of its queues may be full. Run worker doctor."
+          runbook_url: https://docs.example.com/how-to/runbooks.html#publications-unsent
+          console_url: https://console.example.com/
       - alert: ComponentNoConsumer
         # Includes components that were seen within a day, even if no process is left to scrape.
         expr: >-

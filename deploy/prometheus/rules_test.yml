@@ -21,6 +21,25 @@ tests:
               console_url: https://console.example.com/
       - {eval_time: 5m, alertname: ComponentEventsUnsent}
 
+  - name: Only the exchange whose publications wait for long alerts.
+    interval: 1m
+    input_series:
+      - {series: 'component_oldest_unsent_publication_seconds{component="shop",exchange="erp",instance="a"}', values: "0 61 121 181 241 0"}
+      - {series: 'component_oldest_unsent_publication_seconds{component="shop",exchange="erp",instance="b"}', values: "0 61 121 181 241 0"}
+      - {series: 'component_oldest_unsent_publication_seconds{component="shop",exchange="bank",instance="a"}', values: "0 5 0 5 0 5"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ComponentPublicationsUnsent}
+      - eval_time: 3m
+        alertname: ComponentPublicationsUnsent
+        exp_alerts:
+          - exp_labels: {component: shop, exchange: erp, severity: page}
+            exp_annotations:
+              summary: "shop: a publication for the exchange 'erp' has waited for 3m 1s."
+              description: "The exchange may be missing or forbidden, or one of its queues may be full. Run worker doctor."
+              runbook_url: https://docs.example.com/how-to/runbooks.html#publications-unsent
+              console_url: https://console.example.com/
+      - {eval_time: 5m, alertname: ComponentPublicationsUnsent}
+
   - name: No consumer is active for two minutes, although one is there; elsewhere one stands by, or takes over in time.
     interval: 1m
     input_series:

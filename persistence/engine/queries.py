@@ -18,6 +18,7 @@ from persistence.engine.database import Database
 from persistence.engine.paging import without_index
 
 MAX_QUERY_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
+_LIMIT_PARAMETER = sa.bindparam("limit", type_=sa.Integer)
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
 MAX_ROWS_PARAMETER = sa.bindparam("max_rows", type_=sa.Integer)
 # A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
@@ -137,14 +138,17 @@ def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
 
 
 def select_size_limited_first_page(
-    table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
+    table: sa.Table,
+    order: sa.ColumnElement[Any],
+    *conditions: sa.ColumnElement[bool],
+    limit: sa.ColumnElement[Any] = _LIMIT_PARAMETER,
 ) -> sa.Select[Any]:
     """Build a SELECT of a component's first rows, limited in number and in total body size.
 
     The first row is always included, however large its body is.
     """
     query = select_filtered_by_component(table, table, order.label("position")).where(*conditions)
-    rows = query.order_by(order, table.c.id).limit(sa.bindparam("limit")).subquery()
+    rows = query.order_by(order, table.c.id).limit(limit).subquery()
     bytes_before = sa.func.sum(sa.func.length(rows.c.body)).over(
         order_by=(rows.c.position, rows.c.id), rows=(None, -1)
     )

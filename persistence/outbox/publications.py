@@ -14,6 +14,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, translate_driver_errors
 from persistence.engine.queries import (
     ColumnInListCondition,
+    limit_hidden_from_planner,
     select_filtered_by_component,
     select_size_limited_first_page,
 )
@@ -74,7 +75,9 @@ _IS_ABOVE_MARK = sa.and_(
     > sa.tuple_(sa.bindparam("name", type_=sa.Text), sa.bindparam("mark", type_=sa.BigInteger)),
     _columns.exchange <= sa.bindparam("name", type_=sa.Text),
 )
-_page = select_size_limited_first_page(outbox_publications, _columns.exchange, _IS_ABOVE_MARK)
+_page = select_size_limited_first_page(
+    outbox_publications, _columns.exchange, _IS_ABOVE_MARK, limit=limit_hidden_from_planner("limit")
+)
 SELECT_PAGE = _page.with_only_columns(
     *(_page.selected_columns[name] for name in ("id", *EncodedPublication._fields))
 )

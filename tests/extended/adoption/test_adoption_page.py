@@ -1,16 +1,11 @@
-"""The page on adoption replaces a hand-written consumer while its messages keep arriving."""
+"""The page on adoption replaces a hand-written consumer, and then makes an aggregate."""
 
 import json
 import shlex
-import signal
 import subprocess
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, contextmanager
-from decimal import Decimal
+from contextlib import contextmanager
 from pathlib import Path
-from threading import Event
-from time import sleep
 
 import pika
 import pytest
@@ -18,19 +13,19 @@ from sqlalchemy import text
 
 from tests.extended.adoption.wallet_service import PAGE, SET_UP, write_service
 from tests.support import pages
-from tests.support.foreign import Sender
+from tests.support.foreign import parameters_without_heartbeat
 from tests.support.page_reader import Reader, lend_environment, open_reader
 from tests.support.postgresql import connect
 from tests.support.project import environment
-from tests.support.waiting import wait_for
+from tests.support.waiting import hold, wait_for
 from tools.packages import in_silence, install_rabbitmq
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import server_folder
 
-MESSAGES = 1000
 WALLETS = 10
 OLD_QUEUE = "wallet.bookings"
-COPIES = "copies"
+EXAMPLE = pages.ROOT / "examples" / "wallet"
+FRAGMENTS = ("joined session", "refusal")
 
 
 @pytest.fixture
@@ -59,116 +54,118 @@ def reader(tmp_path: Path, node: RabbitMQNode, postgresql_database: str) -> Iter
     write_service(tmp_path / "wallet")
     with open_reader(tmp_path / "wallet", venv, **settings) as shell:
         shell.run(SET_UP)
-        wallets = f"SELECT id, 'Ann', 100 FROM generate_series(1, {WALLETS}) AS id"
+        wallets = f"SELECT id, 0 FROM generate_series(1, {WALLETS}) AS id"
         with connect(postgresql_database) as connection:
-            connection.execute(text(f"INSERT INTO wallets (id, owner, balance) {wallets}"))
+            connection.execute(text(f"INSERT INTO wallets (id, balance) {wallets}"))
         yield shell
 
 
 @contextmanager
-def old_consumer(folder: Path, amqp_url: str, database_url: str) -> Iterator[subprocess.Popen]:
-    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
-        connection.channel().queue_declare(OLD_QUEUE, durable=True)
-    variables = environment(AMQP_URL=amqp_url, DATABASE_URL=database_url, PYTHONWARNINGS="")
-    program = folder.parent / ".venv" / "bin" / "wallet-consumer"
-    with subprocess.Popen([program], cwd=folder, env=variables) as process:
+def old_consumer(folder: Path, amqp_url: str, database_url: str) -> Iterator[None]:
+    variables = environment(AMQP_URL=amqp_url, DATABASE_URL=database_url, PYTHONWARNINGS="ignore")
+    program = [folder.parent / ".venv" / "bin" / "python", "-m", "wallet.consumer"]
+    with subprocess.Popen(program, cwd=folder, env=variables) as process:
         try:
-            yield process
+            yield
         finally:
-            process.kill()
+            process.terminate()
 
 
-def send_bookings(amqp_url: str, is_cut_over: Event) -> None:
-    """Send slowly until the old consumer is dead, so that the cutover is in the midst of them."""
-    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
-        channel = connection.channel()
-        channel.confirm_delivery()
-        for number in range(MESSAGES):
-            body = json.dumps({"wallet_id": number % WALLETS + 1, "amount": "0.25"})
-            properties = pika.BasicProperties(message_id=f"m{number}", delivery_mode=2)
-            properties.priority = 0 if number % 2 else None
-            channel.basic_publish("", OLD_QUEUE, body, properties, mandatory=True)
-            sleep(0 if is_cut_over.is_set() else 0.05)
+class Outside:
+    """The sender and the subscriber, which never change."""
+
+    def __init__(self, channel) -> None:
+        self.channel = channel
+        self.round_count = 0
+        channel.queue_declare("subscriber")
+        channel.queue_bind("subscriber", "bank", "booked")
+
+    def book_each_wallet(self) -> None:
+        self.round_count += 1
+        for wallet in range(1, WALLETS + 1):
+            properties = pika.BasicProperties(message_id=f"{wallet}/{self.round_count}")
+            body = json.dumps({"walletId": wallet, "cents": 1})
+            self.channel.basic_publish("", OLD_QUEUE, body, properties)
+        wait_for(lambda: self.count("subscriber") == WALLETS, "the new balances", 60)
+        heard = [json.loads(self.take("subscriber")[1]) for _ in range(WALLETS)]
+        assert sorted(heard, key=lambda each: each["walletId"]) == [
+            {"walletId": wallet, "balance": self.round_count} for wallet in range(1, WALLETS + 1)
+        ]
+
+    def count(self, queue: str) -> int:
+        return self.channel.queue_declare(queue, passive=True).method.message_count
+
+    def take(self, queue: str):
+        return self.channel.basic_get(queue, auto_ack=True)[1:]
 
 
-def copy_shovelled_messages(amqp_url: str) -> None:
-    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
-        channel = connection.channel()
-        channel.queue_declare(COPIES, durable=True)
-        channel.queue_bind(COPIES, "wallet.adopted")
-
-
-def priorities_of_copies(amqp_url: str, count: int) -> set[int | None]:
-    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
-        channel = connection.channel()
-        return {channel.basic_get(COPIES)[1].priority for _ in range(count)}
-
-
-def rabbitmqctl(node: RabbitMQNode, example: str) -> str:
-    _, *arguments = shlex.split(pages.example(PAGE, example))
-    return node.ctl(*arguments)
-
-
-def follow_page_until_shovel(reader: Reader, node: RabbitMQNode) -> None:
-    for block in pages.blocks(PAGE):
+def follow(reader: Reader, blocks: Iterator[pages.Block], until: str) -> pages.Block:
+    """Follow the page up to the example of this name, and return that."""
+    for block in blocks:
+        if block.argument == until:
+            return block
         if block.argument == "settings":
             reader.export(**dict([block.text.removeprefix("export ").strip().split("=")]))
-        elif block.argument == "binding":
-            assert "wallet.adopted\tbookings.subscriptions" in rabbitmqctl(node, "binding")
-            return
-        else:
+        elif block.argument not in FRAGMENTS:
             reader.follow([block])
             if "pytest tests" in block.text:
-                assert "1 passed, 2 skipped" in reader.output
+                assert "3 passed" in reader.output
+    raise AssertionError(f"The page has no example {until!r}.")
 
 
-def test_each_message_is_booked_once_although_the_old_consumer_is_killed(
+def test_senders_and_subscribers_notice_neither_the_cut_over_nor_the_aggregate(
     reader: Reader, node: RabbitMQNode, postgresql_database: str
 ) -> None:
     def rows(query: str) -> list:
         with connect(postgresql_database) as connection:
             return list(map(tuple, connection.execute(text(query))))
 
-    def count(source: str) -> int:
-        return rows(f"SELECT count(*) FROM {source}")[0][0]
+    blocks = iter(pages.blocks(PAGE))
+    start = follow(reader, blocks, "keeps running")
+    with pika.BlockingConnection(parameters_without_heartbeat(node.url)) as connection:
+        reader.follow([start])  # on a new broker
+        outside = Outside(connection.channel())
+        outside.book_each_wallet()
+        reader.stop()
+        assert "No publication waits" in reader.run("bookings doctor --all || true")
 
-    follow_page_until_shovel(reader, node)
-    copy_shovelled_messages(node.url)
-    is_cut_over = Event()
-    with (
-        old_consumer(reader.folder, node.url, postgresql_database) as old,
-        ThreadPoolExecutor() as threads,
-    ):
-        sending = threads.submit(send_bookings, node.url, is_cut_over)
-        try:
-            wait_for(lambda: count("public.bookings") >= 20, "bookings of the old consumer")
-            rabbitmqctl(node, "shovel")
-            wait_for(lambda: count("bookings.inbox") >= 20, "bookings of the component")
-            (reader.folder / "die").touch()
-            assert old.wait(30) == -signal.SIGKILL
-            assert count("public.bookings") < MESSAGES
-        finally:
-            is_cut_over.set()
-        sending.result()
+        with old_consumer(reader.folder, node.url, postgresql_database):
+            outside.book_each_wallet()
+            reader.follow([start])
+            findings = reader.run("bookings doctor || true")
+            assert "has another consumer" in findings
+            assert "wrong" not in findings
+            outside.book_each_wallet()
+            assert rows("SELECT count(*) FROM bookings.inbox") == [(WALLETS,)]
+            hold(0.2)  # for its last acknowledgement
+        outside.book_each_wallet()
+        assert rows("SELECT count(*) FROM bookings.inbox") == [(2 * WALLETS,)]
+        reader.stop()
 
-    wait_for(lambda: count("public.bookings") == MESSAGES, "all bookings")
-    unchanged = "bookings.inbox WHERE outcome ->> 'type' = 'CommandAccepted'"
-    wait_for(lambda: count(unchanged) == 1, "the message that was booked and not acknowledged")
-    each = MESSAGES // WALLETS
-    assert rows("SELECT DISTINCT balance, version FROM wallets") == [
-        (100 + each * Decimal("0.25"), 1 + each)
-    ]
-    assert count("bookings.dead_letters") == count("bookings.retries") == 0
-    assert priorities_of_copies(node.url, 20) == {4}
-    assert count("public.audit") == count("public.inbox") == 0
+        shovel = follow(reader, blocks, "shovel")
+        assert "No new upgrade operations detected" in reader.output
+        assert "No migration is needed" in reader.output
+        reader.follow([start])
+        outside.book_each_wallet()
+        assert rows("SELECT DISTINCT balance, version FROM wallets") == [(5, 2)]
+        assert rows("SELECT id FROM bookings.dead_letters") == rows("TABLE public.inbox") == []
+        reader.stop()
+        assert_shovel_moves_messages(node, outside, shovel.text)
 
-    with closing(Sender(node.url, OLD_QUEUE)) as sender:
-        sender.send_raw(b'{"wallet_id": 3, "amount": "-500"}', message_id="overdraft")
-    wait_for((reader.folder / "warned-3").exists, "the application's function")
 
-    checks = reader.run(pages.example(PAGE, "check"))
-    assert "No new upgrade operations detected" in checks
-    assert "No migration is needed" in checks
-    reader.run('alembic revision --autogenerate -m "nothing"')
-    (draft,) = (reader.folder / "migrations" / "versions").glob("*_nothing.py")
-    assert "op." not in draft.read_text()
+def assert_shovel_moves_messages(node: RabbitMQNode, outside: Outside, command: str) -> None:
+    channel = outside.channel
+    channel.exchange_declare("wallet.adopted", "fanout")
+    channel.queue_bind("subscriber", "wallet.adopted")
+    channel.basic_publish("", OLD_QUEUE, b"{}")
+    node.ctl(*shlex.split(command)[1:])
+    wait_for(lambda: outside.count("subscriber"), "the moved message")
+    assert outside.take("subscriber")[0].priority == 4
+
+
+def test_the_example_has_the_files_of_the_page() -> None:
+    listings = pages.files(PAGE)
+    del listings["migrations/versions/version_trigger.py"]
+    for path in ("src/wallet/models.py", "src/wallet/consumer.py"):
+        listings[path] = pages.example(PAGE, f"finished {path}")
+    assert {path: (EXAMPLE / path).read_text() for path in listings} == listings

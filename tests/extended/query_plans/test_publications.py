@@ -22,7 +22,7 @@ def fill(database, exchange, count):
 
 @pytest.mark.parametrize("stuck", ["a", "z"])
 @pytest.mark.parametrize("statistics", ["of the stuck", "of both", "of none"])
-def test_the_rows_of_a_stuck_exchange_are_not_read(postgresql_copies, stuck, statistics):
+def test_only_the_first_rows_of_a_stuck_exchange_are_read(postgresql_copies, stuck, statistics):
     with Database(postgresql_copies().url) as database:
         database.write(text("ALTER TABLE outbox_publications SET (autovacuum_enabled = off)"))
         steps = {"of none": (), "of the stuck": (stuck, 40_000), "of both": ("healthy", 4000)}
@@ -35,6 +35,7 @@ def test_the_rows_of_a_stuck_exchange_are_not_read(postgresql_copies, stuck, sta
         def work():
             with RelaySession(database, "tests") as session:
                 assert not session.read_publications("empty", 1000)
+                assert len(session.read_publications(stuck, 1000)) == 1000
                 rows = session.read_publications("healthy", 100)
                 session.delete_publications([row.id for row in rows[:10]])
                 session.record_obstacle("healthy", Obstacle.REFUSED)

@@ -61,7 +61,8 @@ def check_publications(
     problems = [finding for each in oldest if (finding := _judge(each, listed))]
     yield from problems
     if listed and not problems:
-        yield BACKLOG_CHECK_SUBJECT.ok("publications-on-time", "No publication is late.")
+        summary = "Publications wait, but none is late." if oldest else "No publication waits."
+        yield BACKLOG_CHECK_SUBJECT.ok("publications-on-time", summary)
 
 
 def _judge(oldest: OldestPublication, listed: Collection[str]) -> CheckFinding | None:

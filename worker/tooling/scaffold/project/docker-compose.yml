@@ -99,7 +99,8 @@ configs:
   #   {"user": "component_tasks", "vhost": "/", "configure": "^$$", "write": "^amq\\.default$$", "read": "^$$"},
   # For a subscription, add its exchange or its foreign queue to "read" of the user `component`, as in
   # `…(\\.lock)?)$$|^wallet\\.bookings$$`. If ON_START declares and binds that queue, add it to "configure"
-  # and "write" too, and its exchange to "read".
+  # and "write" too, and its exchange to "read". Add each exchange of PUBLICATION_EXCHANGES to "write",
+  # and to "configure" if ON_START declares it.
   broker-users: # `operator` is the login for people who run `shop send` or `shop watch`
     content: |
       {"vhosts": [{"name": "/"}],
