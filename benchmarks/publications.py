@@ -24,7 +24,7 @@ from benchmarks.throughput import until
 from benchmarks.verify import NotDone
 from benchmarks.workload import Workload
 
-ROUNDS = 3
+ROUND_COUNT = 3
 STUCK_COUNT = 300_000
 PUBLISHING = {"AGGREGATES": "benchmarks.publishing_aggregate"}
 INSERT_STUCK = """
@@ -57,7 +57,7 @@ CASES = (
 def main() -> None:
     rates: dict[Case, list[tuple[float, float]]] = defaultdict(list)
     with servers(print) as running, empty_database(running):
-        for _ in range(ROUNDS):
+        for _ in range(ROUND_COUNT):
             for case in CASES:
                 with delayed(running, case.delay_ms) as distant:
                     rates[case].append(measure(case, distant))

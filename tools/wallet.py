@@ -99,14 +99,12 @@ class Run:
         balances = dict(self._query("SELECT id, balance FROM wallets"))
         expected = self._booking_count // WALLET_COUNT
         runs = [[balance for balance, _ in groupby(each)] for each in heard.values()]
-        return Result(
-            kill_count=kill_count,
-            doubled=sum(max(0, balance - expected) for balance in balances.values()),
-            lost=sum(max(0, expected - balance) for balance in balances.values()),
-            unheard=sum(balances.values()) - sum(len(set(each)) for each in runs),
-            out_of_order=sum(late < early for each in runs for early, late in pairwise(each)),
-            repeated=sum(map(len, heard.values())) - sum(map(len, runs)),
-        )
+        doubled = sum(max(0, balance - expected) for balance in balances.values())
+        lost = sum(max(0, expected - balance) for balance in balances.values())
+        unheard = sum(balances.values()) - sum(len(set(each)) for each in runs)
+        out_of_order = sum(late < early for each in runs for early, late in pairwise(each))
+        repeated = sum(map(len, heard.values())) - sum(map(len, runs))
+        return Result(kill_count, doubled, lost, unheard, out_of_order, repeated)
 
     @contextmanager
     def _running(self, programs: Sequence[Sequence[str]], end: signal.Signals) -> Iterator[None]:

@@ -108,7 +108,7 @@ _EXAMPLE_ANNOTATION_BY_CONTAINER: dict[type[Any], str] = {
     list: "list[int]",
     set: "set[int]",
     frozenset: "frozenset[int]",
-    dict: "dict[str, int]",
+    dict: "dict[str, int], or dict[str, JsonValue] with `from domain import JsonValue`",
 }
 
 
