@@ -83,12 +83,15 @@ def as_list(result: object) -> list[Any]:
     return list(result) if isinstance(result, list | tuple | Iterator) else [result]
 
 
-def follow_ups_from_result(result: object, source: str) -> list[FollowUp]:
+def follow_ups_from_result(
+    result: object, source: str, expected: str = "None, a command or a list of commands"
+) -> list[FollowUp]:
     """Convert the return value of a task's method or a schedule's function to follow-ups.
 
     Args:
         result: `None`, a command, or a list of commands. A `FollowUp` can stand for a command.
         source: The name of the function, for the error message.
+        expected: Its possible results, for the same message.
 
     Raises:
         TypeError: The result is something else.
@@ -102,7 +105,7 @@ def follow_ups_from_result(result: object, source: str) -> list[FollowUp]:
             )
         if not isinstance(item, Command | FollowUp):
             raise TypeError(
-                f"{source} must return None, a command or a list of commands, but has returned a"
-                f" value of the type {type(item).__name__}."
+                f"{source} must return {expected}, but has returned a value of the type"
+                f" {type(item).__name__}."
             )
     return [item if isinstance(item, FollowUp) else FollowUp(item) for item in items]

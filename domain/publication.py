@@ -12,6 +12,7 @@ OPTIONAL_PROPERTIES = ("type", "message_id", "correlation_id", "content_type", "
 MAX_NAME_BYTES = 255
 MAX_HEADERS_BYTES = 128_000  # With the other properties, they must fit RabbitMQ's frame of 128 KiB.
 MAX_HEADERS_DEPTH = 16
+MAX_BODY_BYTES = 32 * 2**20  # The relay needs ten times as much memory, and events wait meanwhile.
 
 _INTEGERS_OF_AMQP = range(-(2**63), 2**63)
 _PREFIX_BYTES = 5  # of a text, a list or a table in AMQP: its type and its length
@@ -31,8 +32,9 @@ class Publication:
         exchange: An entry of `PUBLICATION_EXCHANGES`; any other name fails the attempt. With `""`,
             it answers the caller that `routing_key` names, and may be lost or overtaken.
         routing_key: The routing key.
-        body: A dictionary or a list, which is sent as JSON in UTF-8. Or the bytes to send.
-        headers: Values of JSON, by their names. No header is added. A float needs pika 1.5.
+        body: A dictionary or a list, which is sent as JSON in UTF-8. Or the bytes to send. It may
+            have 32 MiB, but RabbitMQ 4 takes only 16 by default.
+        headers: Values of JSON, by their names. No header is added.
         type: The property `type`.
         message_id: By default a UUID that is derived from the command, and is the same in a repeat.
         correlation_id: By default that of the command, or else the command's id.
@@ -74,10 +76,18 @@ class Publication:
 
 
 def encode_body(body: Any) -> bytes:
-    """Return the bytes that are sent for the body of a publication."""
-    if isinstance(body, bytes):
-        return body
-    return json.dumps(body, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+    """Return the bytes that are sent for the body of a publication, or raise `ValueError`."""
+    encoded = body if isinstance(body, bytes) else _encode_json(body)
+    if len(encoded) > MAX_BODY_BYTES:
+        raise ValueError(f"The `body` of a publication exceeds {MAX_BODY_BYTES:,} bytes.")
+    return encoded
+
+
+def _encode_json(body: Any) -> bytes:
+    try:
+        return json.dumps(body, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+    except UnicodeEncodeError:  # Its message would quote the text.
+        raise ValueError("The `body` of a publication has half of a surrogate pair.") from None
 
 
 def checked_name(value: object, subject: str) -> str:
@@ -111,7 +121,7 @@ def checked_headers(headers: object) -> dict[str, Any]:
 
 def _checked_body(body: object) -> Any:
     if isinstance(body, bytes):
-        return bytes(body)
+        return encode_body(bytes(body))
     if not isinstance(body, dict | list):
         raise TypeError(
             "The `body` of a publication must be a dict, a list or bytes, not"
@@ -119,13 +129,11 @@ def _checked_body(body: object) -> Any:
         )
     try:
         copy = copy_json_value(body)
-        encode_body(copy)
-    except UnicodeEncodeError:  # Its message would quote the text.
-        raise ValueError("The `body` of a publication has half of a surrogate pair.") from None
     except ValueError as error:
         raise ValueError(
             f"The `body` of a publication is no JSON: {error}. Convert that value, or pass bytes."
         ) from None
+    encode_body(copy)  # refuses what cannot be sent
     return copy
 
 

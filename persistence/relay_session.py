@@ -1,6 +1,6 @@
 """The relay's database session: it holds the relay's lock, reads the outbox, and purges."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from math import inf
@@ -124,6 +124,15 @@ class RelaySession(LockSession):
                 publications.SELECT_PAGE, name=exchange, mark=mark, limit=limit
             )
         )
+        return publications.to_publication_rows(page)
+
+    def read_publications_of_others(
+        self, exchange: str, limit: int, known_ids: Collection[str]
+    ) -> list[PublicationRow]:
+        """After `read_publications`, do the same for the aggregates that have other ids."""
+        mark = self._publication_marks[exchange].value
+        values = {"name": exchange, "mark": mark, "limit": limit, "known_ids": list(known_ids)}
+        page = self._query(publications.SELECT_PAGE_OF_OTHERS, **values)
         return publications.to_publication_rows(page)
 
     def delete_publications(self, ids: Sequence[int]) -> None:

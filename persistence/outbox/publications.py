@@ -75,11 +75,20 @@ _IS_ABOVE_MARK = sa.and_(
     > sa.tuple_(sa.bindparam("name", type_=sa.Text), sa.bindparam("mark", type_=sa.BigInteger)),
     _columns.exchange <= sa.bindparam("name", type_=sa.Text),
 )
-_page = select_size_limited_first_page(
-    outbox_publications, _columns.exchange, _IS_ABOVE_MARK, limit=limit_hidden_from_planner("limit")
-)
-SELECT_PAGE = _page.with_only_columns(
-    *(_page.selected_columns[name] for name in ("id", *EncodedPublication._fields))
+
+
+def _select_page(*conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    limit = limit_hidden_from_planner("limit")
+    page = select_size_limited_first_page(
+        outbox_publications, _columns.exchange, _IS_ABOVE_MARK, *conditions, limit=limit
+    )
+    names = "id", *EncodedPublication._fields
+    return page.with_only_columns(*(page.selected_columns[name] for name in names))
+
+
+SELECT_PAGE = _select_page()
+SELECT_PAGE_OF_OTHERS = _select_page(
+    _columns.aggregate_id.not_in(sa.bindparam("known_ids", expanding=True))
 )
 _select_first = (
     sa.select(_columns.id)

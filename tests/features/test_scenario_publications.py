@@ -75,6 +75,14 @@ def test_a_body_comes_back_in_the_form_in_which_it_was_given(world_of):
     ]
 
 
+def test_an_answer_for_our_own_queue_is_not_among_those_that_are_sent(world_of):
+    world = world_of(with_publications)
+    queues = ("component.commands", "caller")
+    arguments = [{"exchange": "", "routing_key": queue, "body": {}} for queue in queues]
+    world.handle(Publish(gauge_id=1, arguments=arguments))
+    assert [each.routing_key for each in world.publications] == ["caller"]
+
+
 def test_an_unlisted_exchange_fails_the_attempt_and_leaves_nothing(world_of):
     world = world_of(with_publications)
     arguments = [{"exchange": BUS, "body": {}}, {"exchange": "other", "body": {}}]

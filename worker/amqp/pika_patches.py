@@ -1,4 +1,4 @@
-"""Patches pika's decoder, so that a malformed header cannot close the connection.
+"""Patches pika, so that a malformed header cannot close the connection, and floats can be sent.
 
 pika decodes properties while it reads frames, and closes the connection if that fails, as it does
 for a timestamp in milliseconds or for deeply nested tables. The broker would then redeliver the
@@ -21,6 +21,7 @@ _PIKA_DECODE_VALUE_FUNCTION_NAME = f"{_PIKA_DECODE_FUNCTION_PREFIX}decode_value"
 _original_pika_decode_table = getattr(data, _PIKA_DECODE_TABLE_FUNCTION_NAME)
 _original_pika_decode_value = getattr(data, _PIKA_DECODE_VALUE_FUNCTION_NAME)
 _original_decode_properties: Any = BasicProperties.decode
+_original_pika_encode_value: Any = data.encode_value
 
 # Floats are decoded here, because pika 1.4 truncates them to integers.
 _FLOAT_FORMAT_BY_TYPE_CODE = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}
@@ -41,6 +42,19 @@ def patch_pika_to_tolerate_bad_headers() -> None:
     setattr(data, _PIKA_DECODE_TABLE_FUNCTION_NAME, _tolerant_decode_amqp_table)
     setattr(data, _PIKA_DECODE_VALUE_FUNCTION_NAME, _tolerant_decode_amqp_value)
     BasicProperties.decode = _tolerant_decode_properties  # type: ignore[method-assign]  # no hook
+
+
+def patch_pika_to_encode_floats() -> None:
+    """Let pika before 1.5 send a float in a header. Later versions do that themselves."""
+    if not _PIKA_DECODE_FUNCTION_PREFIX:
+        data.encode_value = _encode_value_or_float
+
+
+def _encode_value_or_float(pieces: list[bytes], value: Any) -> int:
+    if not isinstance(value, float):
+        return int(_original_pika_encode_value(pieces, value))
+    pieces.append(struct.pack(">cd", b"d", value))
+    return len(pieces[-1])
 
 
 def _tolerant_decode_properties(

@@ -59,7 +59,7 @@ class Publisher:
         self._last_sequence_number = 0
         self._unconfirmed: dict[int, PublishStatus] = {}  # by sequence number, in publishing order
         self._last_seen_progress: object = None
-        self._confirm_deadline = 0.0
+        self._progress_at = 0.0
         self._channel: Channel = broker.open_channel(
             self._on_channel_opened, self._on_channel_closed
         )
@@ -95,7 +95,7 @@ class Publisher:
         """Pass the replies that arrive by RabbitMQ's direct reply-to to a callback."""
         consume_with_auto_ack(self._channel, DIRECT_REPLY_QUEUE, on_reply)
 
-    def is_overdue(self) -> bool:
+    def is_overdue(self, timeout: float = CONFIRM_TIMEOUT_SECONDS) -> bool:
         """Return whether publisher confirms have timed out. Any publish or ack restarts the timer.
 
         A nack counts as progress, too.
@@ -103,8 +103,15 @@ class Publisher:
         progress = (self.ready, self._last_sequence_number, len(self._unconfirmed))
         if progress != self._last_seen_progress or self._broker.blocked:
             self._last_seen_progress = progress
-            self._confirm_deadline = monotonic() + CONFIRM_TIMEOUT_SECONDS
-        return monotonic() > self._confirm_deadline
+            self._progress_at = monotonic()
+        return monotonic() > self._progress_at + timeout
+
+    def refuse_pending(self) -> None:
+        """Count the unanswered messages as nacked. Replace this publisher afterwards."""
+        self.was_refused = True
+        for status in self._unconfirmed.values():
+            status.nacked = True
+        self._unconfirmed.clear()
 
     def wait(self, condition: Callable[[], object]) -> None:
         """Process publisher confirms until a condition is true, or raise `BrokerUnavailable`."""
@@ -139,9 +146,10 @@ class Publisher:
             sequence_numbers = [tag]
         is_ack = isinstance(method, Basic.Ack)
         self.was_refused |= not is_ack
-        for status in map(self._unconfirmed.pop, sequence_numbers):
-            status.confirmed = is_ack
-            status.nacked = not is_ack
+        for number in sequence_numbers:
+            if status := self._unconfirmed.pop(number, None):  # not after `refuse_pending`
+                status.confirmed = is_ack
+                status.nacked = not is_ack
 
     def _mark_returned_message_unroutable(
         self, channel: Channel, method: Any, properties: BasicProperties, body: bytes
@@ -151,5 +159,6 @@ class Publisher:
         # broker returns messages in the order in which they were published.
         key = (method.exchange, method.routing_key, properties.message_id)
         candidates = (status for status in self._unconfirmed.values() if not status.returned)
-        oldest_match = next(status for status in candidates if status.return_key == key)
-        oldest_match.returned = True
+        matches = (status for status in candidates if status.return_key == key)
+        if oldest_match := next(matches, None):  # not after `refuse_pending`
+            oldest_match.returned = True

@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 import pika
 
 from persistence.config.environment import ReloadableUrl, reload_url_if_from_file
-from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
+from worker.amqp.pika_patches import patch_pika_to_encode_floats, patch_pika_to_tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 
 CONNECT_TIMEOUT_SECONDS = 10.0  # for the TCP connection, and again for the AMQP handshake
@@ -156,6 +156,7 @@ def choose_reachable_broker_url(urls: str) -> str:
 def build_connection_parameters(url: str, name: str, heartbeat: int) -> pika.URLParameters:
     """Build pika's parameters for a named connection of the worker, and patch pika's decoder."""
     patch_pika_to_tolerate_bad_headers()
+    patch_pika_to_encode_floats()
     try:
         parameters = pika_parameters_from_url(url)
     except ParameterError as error:  # A certificate may be missing only while it is renewed.

@@ -19,7 +19,6 @@ _IS_ENTRY_OF_LIST: dict[str, Callable[[object], bool]] = {
     "REACTIONS": callable,
     "ON_START": callable,
     "HARMLESS_TRIGGERS": lambda entry: isinstance(entry, str),
-    "PUBLICATION_EXCHANGES": lambda entry: isinstance(entry, str),
 }
 
 

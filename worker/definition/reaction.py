@@ -89,7 +89,9 @@ class Reaction:
                         publications.append((position, item))
                     else:
                         commands.append(item)
-        return ReactionResults(follow_ups_from_result(commands, self._subject), publications)
+        expected = "None, a command, a publication or a list of them"
+        follow_ups = follow_ups_from_result(commands, self._subject, expected)
+        return ReactionResults(follow_ups, publications)
 
     def _find_parameters(self) -> list[Parameter]:
         """Return the parameter for the event, and that for the id if there is one."""

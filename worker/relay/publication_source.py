@@ -1,6 +1,6 @@
 """Reads the publications for one exchange, and deletes those that the broker has confirmed."""
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Sequence
 from math import inf
 from time import monotonic
 
@@ -8,15 +8,13 @@ from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, Publicatio
 from persistence.relay_session import RelaySession
 from worker.amqp.wire import AmqpMessage, amqp_properties_for_publication
 from worker.component import Component
+from worker.relay.exchange_wait import WAIT_FOR_BINDINGS_SECONDS
+from worker.relay.publication_page import PublicationPage
 from worker.relay.publisher import PublishCounts, SentMessages
 from worker.relay.unsendable import set_publications_aside
 from worker.runtime.exceptions import Unsendable
 from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
-
-# A page with many publications of one aggregate takes as many batches. It is read again after this
-# time, so that newer ones of other aggregates need not wait for all of them.
-MAX_PAGE_AGE_SECONDS = 1.0
 
 
 class PublicationSource:
@@ -30,24 +28,21 @@ class PublicationSource:
         self._component = component
         self._metrics = metrics
         self._exchange = exchange
-        self._page: dict[int, PublicationRow] = {}  # by id; those that are read, and not yet sent
-        self._page_expires_at = 0.0
+        self._page = PublicationPage(exchange)
+        self._bindings_due_at = inf
+        self._paused_until = 0.0
         self.next_read_at = 0.0
 
     def wake_up(self) -> None:
-        self.next_read_at = 0.0
+        self.next_read_at = self._paused_until
 
     def request_read(self) -> None:
-        self.next_read_at = 0.0
-        self._page = {}
+        self.wake_up()
+        self._page.clear()
 
     def read(self, session: RelaySession, limit: int) -> Sequence[PublicationRow]:
-        if not self._page or monotonic() > self._page_expires_at:
-            rows = session.read_publications(self._exchange, limit)
-            self._page = {row.id: row for row in rows}
-            self._page_expires_at = monotonic() + MAX_PAGE_AGE_SECONDS
-        self.next_read_at = 0.0 if self._page else inf
-        batch = choose_batch(self._page.values())[:limit]
+        batch = self._page.next_batch(session, limit)
+        self.next_read_at = 0.0 if batch else inf
         # After a pause, another relay may have sent these and later ones.
         return batch if batch and session.prove_lock() else []
 
@@ -65,31 +60,55 @@ class PublicationSource:
     def settle(
         self, session: RelaySession, sent: SentMessages[PublicationRow], seconds: float
     ) -> PublishCounts:
+        if self._exchange:
+            sent = self._keep_returned_while_new(sent)
         confirmed = [row for row, status in sent if status.confirmed]
         returned = [row for row, status in sent if status.confirmed and status.returned]
         refused = [row for row, status in sent if status.nacked]
         if not self._exchange:  # One caller must not hold up the others.
-            self._set_aside(refused, "The caller's queue has refused it.")
+            self._set_aside(refused, "The caller's queue has refused it, or has not confirmed it.")
             refused = []
         missed = {row.id: row for row in returned if row.publication.mandatory}
         self._set_aside([*missed.values()], "It is mandatory, and no queue has taken it.")
         sent_ids = [row.id for row in confirmed if row.id not in missed]
         if sent_ids:
             session.delete_publications(sent_ids)
-        self._drop_from_page(confirmed)
+        self._page.drop(confirmed)
         return PublishCounts(len(confirmed), len(returned), len(refused), self._exchange)
 
     def give_up(self, item: PublicationRow, reason: str) -> None:
         self._set_aside([item], reason)
 
     def close(self) -> None:
+        self._bindings_due_at = inf
         self.request_read()
+
+    def _keep_returned_while_new(
+        self, sent: SentMessages[PublicationRow]
+    ) -> SentMessages[PublicationRow]:
+        """Leave out the returned publications, and pause, if the exchange may still lack bindings.
+
+        It may be new although no relay has found it missing: `ON_START` may have declared it, or we
+        had no right to look. So the time counts from the first confirm after a start or an error.
+        """
+        now = monotonic()
+        statuses = [status for _, status in sent]
+        if any(status.confirmed for status in statuses):
+            self._bindings_due_at = min(self._bindings_due_at, now + WAIT_FOR_BINDINGS_SECONDS)
+        has_returned = any(status.confirmed and status.returned for status in statuses)
+        if has_returned and now < self._bindings_due_at:
+            self._paused_until = self._bindings_due_at
+            self.request_read()
+            sent = [(row, status) for row, status in sent if not status.returned]
+        if not all(status.confirmed or status.nacked for status in statuses):
+            self._bindings_due_at = inf
+        return sent
 
     def _set_aside(self, rows: Sequence[PublicationRow], reason: str) -> None:
         if not rows:
             return
         count = set_publications_aside(self._component, rows, reason)
-        self._drop_from_page(rows)
+        self._page.drop(rows)
         self._metrics.unsendable.labels(MESSAGE_KIND_PUBLICATION).inc(count)
         log.error(
             "publications cannot be sent and are set aside",
@@ -97,23 +116,3 @@ class PublicationSource:
             messages=count,
             reason=reason.partition(":")[0],  # The rest may contain a sender's data.
         )
-
-    def _drop_from_page(self, rows: Iterable[PublicationRow]) -> None:
-        for row in rows:
-            self._page.pop(row.id, None)
-
-
-def choose_batch(rows: Iterable[PublicationRow]) -> list[PublicationRow]:
-    """Return those of an exchange's oldest publications that may be in flight together."""
-    firsts: dict[Hashable, PublicationRow] = {}
-    for row in rows:
-        publication = row.publication
-        aggregate = publication.aggregate_type, publication.aggregate_id
-        firsts.setdefault(
-            aggregate if publication.exchange else row.id, row
-        )  # Answers have no order.
-    # The broker's return of a message is recognized only by these two.
-    distinct: dict[Hashable, PublicationRow] = {}
-    for row in firsts.values():
-        distinct.setdefault((row.publication.routing_key, row.publication.message_id), row)
-    return list(distinct.values())

@@ -35,6 +35,7 @@ MAX_PUBLISH_BATCH_SIZE = 1000
 MIN_PUBLISH_BACKOFF_SECONDS = 0.1
 MAX_PUBLISH_BACKOFF_SECONDS = 5.0
 UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
+ANSWER_CONFIRM_SECONDS = 3.0  # Other callers wait so long for a queue that does not confirm.
 
 
 class PublishableMessage(Protocol):
@@ -126,6 +127,8 @@ class PublishingPolicy:
         undelivered_log_level: The level at which messages that reach no queue are logged.
         max_internal_errors: After the broker has reported internal errors for this many messages
             in a row, the broker itself may be at fault. The publisher then pauses after each one.
+        refused_after: If the broker is silent for this many seconds, the unconfirmed messages count
+            as refused. Without it, that is an outage, and they are sent again.
     """
 
     kind: str
@@ -133,6 +136,7 @@ class PublishingPolicy:
     exchange: str | None = None
     undelivered_log_level: int = WARNING
     max_internal_errors: float = MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW
+    refused_after: float | None = None
 
 
 EVENT_PUBLISHING_POLICY = PublishingPolicy(
@@ -146,7 +150,9 @@ SNAPSHOT_PUBLISHING_POLICY = PublishingPolicy(kind="snapshot")
 def publication_policy(exchange: str) -> PublishingPolicy:
     """Return the policy for an entry of `PUBLICATION_EXCHANGES`. Answers are like replies."""
     policy = PublishingPolicy(kind=MESSAGE_KIND_PUBLICATION, exchange=exchange)
-    return policy if exchange else replace(policy, max_internal_errors=inf)
+    if exchange:
+        return policy
+    return replace(policy, max_internal_errors=inf, refused_after=ANSWER_CONFIRM_SECONDS)
 
 
 class BatchPublisher(Generic[Item]):
@@ -253,6 +259,7 @@ class BatchPublisher(Generic[Item]):
             return True
         if self._broker and self._broker.is_open and self._channel is None:
             self._channel = Publisher(self._broker)
+        self._refuse_if_silent()
         if self._is_channel_opening or (self._channel and self._channel.pending):
             if self._broker and self._channel and self._channel.is_overdue():
                 self._broker.mark_failed(
@@ -297,6 +304,11 @@ class BatchPublisher(Generic[Item]):
         if self._policy.exchange:
             name += f" {self._policy.exchange}"
         return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
+
+    def _refuse_if_silent(self) -> None:
+        channel, seconds = self._channel, self._policy.refused_after
+        if seconds and channel and channel.pending and channel.is_overdue(seconds):
+            channel.refuse_pending()
 
     def _replace_channel_if_refused(self) -> None:
         if self._broker and self._channel and self._channel.was_refused:

@@ -2,10 +2,11 @@
 
 import json
 from dataclasses import fields
+from functools import partial
 
 from domain.publication import Publication
-from persistence.engine.database import Database
 from persistence.outbox.publications import EncodedPublication, read_all_publications
+from worker.component import Component
 
 _FIELDS_WITH_DERIVED_DEFAULT = ("message_id", "correlation_id", "content_type")
 
@@ -23,9 +24,11 @@ class StoredPublication(Publication):
         return all(getattr(self, name) == getattr(other, name) for name in names)
 
 
-def read_publications(database: Database) -> list[Publication]:
-    """Return all publications in the database of a test, the oldest first."""
-    return [_decode(each) for each in read_all_publications(database)]
+def read_publications(component: Component) -> list[Publication]:
+    """Return the publications of a test that a relay would send, the oldest first."""
+    reads_queue = partial(component.definition.reads_queue, component.settings)
+    stored = read_all_publications(component.database)
+    return [_decode(each) for each in stored if each.exchange or not reads_queue(each.routing_key)]
 
 
 def _decode(stored: EncodedPublication) -> Publication:

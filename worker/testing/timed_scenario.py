@@ -41,9 +41,10 @@ class TimedScenario(ABC):
         """A new list of all publications so far, the oldest first.
 
         Their `message_id`, `correlation_id` and `content_type` are filled in. Each still equals a
-        `Publication` that leaves these out.
+        `Publication` that leaves these out. An answer for a queue that the component reads is not
+        among them, because it is never sent.
         """
-        return read_publications(self._timeline.component.database)
+        return read_publications(self._timeline.component)
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
         """End a task with a result that the test gives. Its handler is not called.

@@ -101,10 +101,66 @@ def test_the_next_relay_also_waits_for_the_bindings_of_an_exchange_that_was_miss
     first.signal(signal.SIGKILL)
     first.wait()
     bus.declare_exchange()
+    with bus.channel() as channel:  # One subscriber is quicker.
+        channel.queue_declare(bus.name("second"), durable=True)
+        channel.queue_bind(bus.name("second"), bus.name())
     bus.start("relay").wait_for_log("relaying")
     hold(1, lambda: bus.unsent() == 4)
     bus.bind()
     bus.wait_for_values(2, 2)
+
+
+def test_a_backlog_survives_an_exchange_that_was_declared_just_before_the_relay_started(bus):
+    bus.start("consume")
+    bus.set_values(2, 2)
+    bus.wait_until_unsent(4)
+    bus.declare_exchange()
+    bus.start("relay").wait_for_log("relaying")
+    hold(1, lambda: bus.unsent() == 4)
+    bus.bind()
+    bus.wait_for_values(2, 2)
+
+
+def test_a_queue_that_does_not_confirm_holds_up_other_callers_only_briefly(bus, managed_broker):
+    silent, healthy = bus.name("second"), bus.name("third")
+    with bus.channel() as channel:
+        for queue in (silent, healthy):
+            channel.queue_declare(queue, durable=True)
+    find = f'{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{silent}">>))'
+    managed_broker.node.ctl("eval", f"{find}, sys:suspend(amqqueue:get_pid(Q)).")
+    try:
+        bus.start("consume")
+        relay = bus.start("relay")
+        bus.publish({"exchange": "", "routing_key": silent})
+        wait_for(lambda: bus.system.count("dead_letters"), "the dead letter", 30)
+        bus.publish({"exchange": "", "routing_key": healthy})
+        wait_for(lambda: bus.system.waiting(healthy), "the other answer", 30)
+    finally:
+        managed_broker.node.ctl("eval", f"{find}, sys:resume(amqqueue:get_pid(Q)).")
+    bus.publish({"exchange": "", "routing_key": healthy})
+    wait_for(lambda: bus.system.waiting(healthy) == 2, "an answer after the late confirm")
+    assert relay.stop() == 0
+
+
+@pytest.mark.parametrize("crowd_count", [1, pytest.param(3, marks=pytest.mark.long)])
+def test_other_aggregates_overtake_those_with_a_long_backlog(bus, crowd_count):
+    bus.declare()
+    bus.start("consume")
+
+    def publish(gauge, count):
+        bodies = ({"gauge": gauge, "value": value} for value in range(count))
+        bus.publish(*({"headers": {"kind": "gauge"}, "body": b} for b in bodies), gauge_id=gauge)
+
+    for gauge in range(crowd_count):
+        publish(gauge, 1500)
+    publish(99, 3)
+    bus.wait_until_unsent(crowd_count * 1500 + 3)
+    bus.start("relay")
+    bus.wait_until_unsent(0)
+    with bus.channel() as channel:
+        firsts = [json.loads(channel.basic_get(bus.name())[2]) for _ in range(20)]
+    assert [each["value"] for each in firsts if each["gauge"] == 99] == [0, 1, 2]
+    assert bus.take() == {99: [0, 1, 2]} | {each: [*range(1500)] for each in range(crowd_count)}
 
 
 def test_a_key_that_topic_permissions_refuse_repeats_no_earlier_publication_for_ever(

@@ -9,7 +9,12 @@ import pika
 import pytest
 
 from domain import Change, Publication
-from domain.publication import MAX_HEADERS_BYTES, MAX_HEADERS_DEPTH, OPTIONAL_PROPERTIES
+from domain.publication import (
+    MAX_BODY_BYTES,
+    MAX_HEADERS_BYTES,
+    MAX_HEADERS_DEPTH,
+    OPTIONAL_PROPERTIES,
+)
 
 
 def nested(depth):
@@ -25,6 +30,7 @@ def nested(depth):
         ({"body": [float("nan")]}, ValueError, "NaN"),
         ({"body": {1: 2}}, ValueError, "key"),
         ({"body": ["\ud800"]}, ValueError, "surrogate"),
+        ({"body": bytes(MAX_BODY_BYTES + 1)}, ValueError, "exceeds"),
         ({"exchange": None}, TypeError, "`exchange`"),
         ({"routing_key": None}, TypeError, "`routing_key`"),
         ({"routing_key": "é" * 128}, ValueError, "255 bytes"),
