@@ -62,11 +62,6 @@ PANELS = (
     Panel("Unsendable messages", "ops", {"{{kind}}": _rate("unsendable_total", "kind")}),
     Panel("Outbox", "short", {"messages": _most("outbox_messages")}),
     Panel(
-        "Oldest unsent publication",
-        "s",
-        {"{{exchange}}": _most("oldest_unsent_publication_seconds", "exchange")},
-    ),
-    Panel(
         "Waiting commands, except dated ones and tasks",
         "short",
         {"waiting": _most("retries_waiting")},

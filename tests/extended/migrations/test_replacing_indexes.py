@@ -33,7 +33,8 @@ def test_a_step_that_waits_for_a_reader_stops_no_command_and_can_be_repeated(
 ):
     url = postgresql_copies().url
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
-        owner.execute(text("DROP TABLE incoming_commands, remembered_migrations"))  # of later ones
+        later_tables = "incoming_commands, remembered_migrations, outbox_publications"
+        owner.execute(text(f"DROP TABLE {later_tables}"))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c030'"))
         reader.execute(text(f"BEGIN ISOLATION LEVEL {isolation}"))
         reader.execute(text("SELECT count(*) FROM retries"))

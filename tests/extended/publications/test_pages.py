@@ -30,8 +30,9 @@ class Order(Wallets):
 {joined}
         wallet = self.session.get_one(Wallet, command.wallet_id)
         assert wallet.balance == balance
+        return self.refuse(command) if balance < 0 else self.done(self.Paid())
+
 {refusal}
-        return self.done(self.Paid())
 
 {answer}
 {reaction}
@@ -70,7 +71,7 @@ def test_the_listings_work_together(tmp_path):
     component = project / "src" / "bookings" / "component.py"
     parts = FURTHER_PARTS.format(
         joined=indent(pages.example(ADOPTION, "joined session"), 8 * " "),
-        refusal=indent(pages.example(ADOPTION, "refusal"), 8 * " "),
+        refusal=indent(pages.example(ADOPTION, "refusal"), 4 * " "),
         answer=pages.example(REFERENCE, "answer"),
         reaction=pages.example(REFERENCE, "reaction"),
     )
