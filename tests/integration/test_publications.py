@@ -10,6 +10,9 @@ from tests.support.waiting import wait_for
 def test_publications_keep_their_order_through_a_full_queue_and_a_kill(either_system):
     with bus_of(either_system) as bus:
         bus.declare(limits=FULL)
+        with bus.channel() as channel:  # This one also gets each message that the first refuses.
+            channel.queue_declare(bus.name("second"), durable=True)
+            channel.queue_bind(bus.name("second"), bus.name())
         bus.start("consume")
         first = bus.start("relay")
         first.wait_for_log("relaying")
@@ -22,4 +25,6 @@ def test_publications_keep_their_order_through_a_full_queue_and_a_kill(either_sy
         assert first.wait() == -signal.SIGKILL
         assert bus.unsent()
         bus.wait_for_values(4, 10)
+        bus.wait_for_values(4, 10, "second")
+        assert bus.count_repeats("second")
         assert either_system.count("inbox", "status = 'rejected'") == 1

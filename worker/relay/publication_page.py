@@ -1,8 +1,10 @@
 """Keeps the oldest publications of one exchange in memory, and chooses those to send next."""
 
+from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from time import monotonic
 
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.outbox.publications import PublicationRow
 from persistence.relay_session import RelaySession
 
@@ -14,6 +16,8 @@ CROWDED_ROWS_PER_AGGREGATE = 20
 MAX_READS_PAST_CROWDS = 3
 # Such reads pass the crowd's whole backlog. The pause after them, in multiples of their time:
 PAUSE_TO_READ_RATIO = 20
+# With several hundred for a queue that takes none, RabbitMQ stops reading the whole connection.
+MAX_ANSWERS_PER_QUEUE = 100
 
 
 class PublicationPage:
@@ -29,11 +33,8 @@ class PublicationPage:
         """Return publications that may be in flight together; none only if none is stored."""
         if not self._rows or monotonic() > self._expires_at:
             self._read(session, limit)
-        rows = self._rows.values()
-        firsts = (
-            _first_of_each_aggregate(rows) if self._exchange else rows
-        )  # Answers have no order.
-        return _distinguishable(firsts)[:limit]
+        choose = _first_of_each_aggregate if self._exchange else _some_of_each_queue
+        return _distinguishable(choose(self._rows.values()))[:limit]
 
     def drop(self, rows: Iterable[PublicationRow]) -> None:
         for row in rows:
@@ -68,7 +69,8 @@ class PublicationPage:
 
 
 def _is_crowded(rows: Sequence[PublicationRow], limit: int) -> bool:
-    if len(rows) < limit:
+    body_bytes = sum(len(row.publication.body) for row in rows)
+    if len(rows) < limit and body_bytes < MAX_QUERY_PAGE_BYTES:
         return False
     return len(rows) >= CROWDED_ROWS_PER_AGGREGATE * len(_first_of_each_aggregate(rows))
 
@@ -78,6 +80,16 @@ def _first_of_each_aggregate(rows: Iterable[PublicationRow]) -> list[Publication
     for row in rows:
         firsts.setdefault((row.publication.aggregate_type, row.publication.aggregate_id), row)
     return list(firsts.values())
+
+
+def _some_of_each_queue(answers: Iterable[PublicationRow]) -> list[PublicationRow]:
+    counts = Counter[str]()
+    chosen = []
+    for row in answers:
+        counts[row.publication.routing_key] += 1
+        if counts[row.publication.routing_key] <= MAX_ANSWERS_PER_QUEUE:
+            chosen.append(row)
+    return chosen
 
 
 def _distinguishable(rows: Iterable[PublicationRow]) -> list[PublicationRow]:

@@ -66,7 +66,7 @@ class PublicationSource:
         returned = [row for row, status in sent if status.confirmed and status.returned]
         refused = [row for row, status in sent if status.nacked]
         if not self._exchange:  # One caller must not hold up the others.
-            self._set_aside(refused, "The caller's queue has refused it, or has not confirmed it.")
+            self._set_aside(refused, "The caller's queue has refused it, or no confirm has come.")
             refused = []
         missed = {row.id: row for row in returned if row.publication.mandatory}
         self._set_aside([*missed.values()], "It is mandatory, and no queue has taken it.")

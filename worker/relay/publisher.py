@@ -307,7 +307,10 @@ class BatchPublisher(Generic[Item]):
 
     def _refuse_if_silent(self) -> None:
         channel, seconds = self._channel, self._policy.refused_after
-        if seconds and channel and channel.pending and channel.is_overdue(seconds):
+        if not (seconds and channel and channel.pending and channel.is_overdue(seconds)):
+            return
+        self._main.flush()  # The confirms may have come while the relay waited for the database.
+        if channel.is_overdue(seconds) and not channel.error:
             channel.refuse_pending()
 
     def _replace_channel_if_refused(self) -> None:

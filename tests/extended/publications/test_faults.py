@@ -111,8 +111,12 @@ def test_each_sequence_is_exact_through_kills_pauses_and_restarts(
 def test_a_leader_that_was_paused_during_its_query_sends_nothing_of_that_page(bus, tmp_path):
     bus.declare()
     relays = Relays(bus, tmp_path / "pause")
-    relays.pause_file.write_text("read_publications")
     bus.start("consume")
+    bus.publish({"headers": {"kind": "gauge"}})  # so that the leader has its connection
+    with bus.channel() as channel:
+        wait_for(lambda: channel.basic_get(bus.name(), auto_ack=True)[2], "the first publication")
+    bus.wait_until_unsent(0)
+    relays.pause_file.write_text("read_publications")
     bus.set_values(2, 3)
     bus.wait_for_values(2, 3)
     assert "relaying" in relays.standby.log()

@@ -130,37 +130,42 @@ def test_a_queue_that_does_not_confirm_holds_up_other_callers_only_briefly(bus, 
     managed_broker.node.ctl("eval", f"{find}, sys:suspend(amqqueue:get_pid(Q)).")
     try:
         bus.start("consume")
-        relay = bus.start("relay")
-        bus.publish({"exchange": "", "routing_key": silent})
-        wait_for(lambda: bus.system.count("dead_letters"), "the dead letter", 30)
+        bus.publish(*[{"exchange": "", "routing_key": silent}] * 950)
         bus.publish({"exchange": "", "routing_key": healthy})
-        wait_for(lambda: bus.system.waiting(healthy), "the other answer", 30)
+        wait_for(lambda: bus.system.count(TABLE) == 951, "all answers")
+        relay = bus.start("relay")
+        wait_for(lambda: bus.system.count("dead_letters"), "the dead letters", 30)
+        bus.publish({"exchange": "", "routing_key": healthy})
+        wait_for(lambda: bus.system.waiting(healthy) == 2, "the other answers", 30)
     finally:
         managed_broker.node.ctl("eval", f"{find}, sys:resume(amqqueue:get_pid(Q)).")
     bus.publish({"exchange": "", "routing_key": healthy})
-    wait_for(lambda: bus.system.waiting(healthy) == 2, "an answer after the late confirm")
+    wait_for(lambda: bus.system.waiting(healthy) == 3, "an answer after the late confirm")
     assert relay.stop() == 0
 
 
-@pytest.mark.parametrize("crowd_count", [1, pytest.param(3, marks=pytest.mark.long)])
-def test_other_aggregates_overtake_those_with_a_long_backlog(bus, crowd_count):
+@pytest.mark.parametrize(
+    ("crowd_count", "length", "padding"),
+    [(1, 1500, 0), (1, 100, 100_000), pytest.param(3, 1500, 0, marks=pytest.mark.long)],
+)
+def test_other_aggregates_overtake_those_with_a_long_backlog(bus, crowd_count, length, padding):
     bus.declare()
-    bus.start("consume")
+    bus.start("consume", MAX_MESSAGE_BYTES="16000000")
 
     def publish(gauge, count):
-        bodies = ({"gauge": gauge, "value": value} for value in range(count))
+        bodies = ({"gauge": gauge, "value": value, "x": "x" * padding} for value in range(count))
         bus.publish(*({"headers": {"kind": "gauge"}, "body": b} for b in bodies), gauge_id=gauge)
 
     for gauge in range(crowd_count):
-        publish(gauge, 1500)
+        publish(gauge, length)
     publish(99, 3)
-    bus.wait_until_unsent(crowd_count * 1500 + 3)
+    bus.wait_until_unsent(crowd_count * length + 3)
     bus.start("relay")
     bus.wait_until_unsent(0)
     with bus.channel() as channel:
         firsts = [json.loads(channel.basic_get(bus.name())[2]) for _ in range(20)]
     assert [each["value"] for each in firsts if each["gauge"] == 99] == [0, 1, 2]
-    assert bus.take() == {99: [0, 1, 2]} | {each: [*range(1500)] for each in range(crowd_count)}
+    assert bus.take() == {99: [0, 1, 2]} | {each: [*range(length)] for each in range(crowd_count)}
 
 
 def test_a_key_that_topic_permissions_refuse_repeats_no_earlier_publication_for_ever(
