@@ -254,12 +254,12 @@ class BatchPublisher(Generic[Item]):
 
         Return whether either has happened.
         """
+        self._refuse_if_silent()  # first, because it polls, and so may find the channel closed
         if error := self._channel_or_connection_error:
             self._recover_from_lost_channel(session, error)
             return True
         if self._broker and self._broker.is_open and self._channel is None:
             self._channel = Publisher(self._broker)
-        self._refuse_if_silent()
         if self._is_channel_opening or (self._channel and self._channel.pending):
             if self._broker and self._channel and self._channel.is_overdue():
                 self._broker.mark_failed(
