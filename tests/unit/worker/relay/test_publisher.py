@@ -111,7 +111,7 @@ class FakeChannel:
         self.sent.append(PublishStatus(exchange, key, properties.message_id))
         return self.sent[-1]
 
-    def is_overdue(self) -> bool:
+    def is_overdue(self, timeout: float = 60) -> bool:
         return self.overdue
 
     def close(self) -> None:
@@ -505,6 +505,23 @@ def test_a_broker_that_owes_an_answer_for_too_long_is_given_up(any_kind):
     any_kind.publisher.settle_if_answered(any_kind.session)
     used = any_kind.brokers[0] if any_kind.brokers else any_kind.main
     assert "owes an answer" in str(used.lost)
+
+
+def test_no_channel_is_opened_on_a_connection_that_the_poll_for_late_confirms_finds_lost(replies):
+    replies.publisher._policy = module.publication_policy("")
+    replies.store(reply(1))
+    replies.turn()
+    channel = FakeChannel.latest
+    channel.overdue = True
+
+    def poll() -> None:
+        channel.answer(nacks=1)
+        channel.error = replies.brokers[0].lost = BrokerUnavailable("reset by peer")
+
+    replies.main.flush = poll
+    replies.publisher.settle_if_answered(replies.session)
+    assert FakeChannel.latest is channel
+    assert (replies.session.left, replies.brokers[0].closed) == ([], 1)
 
 
 def test_what_was_confirmed_is_kept_when_the_channel_ends(any_kind):
