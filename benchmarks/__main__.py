@@ -63,7 +63,7 @@ def _needed_peers(settings: Settings) -> set[str]:
     systems: list[System] = []
     if {"throughput", "latency", "startup"}.intersection(settings.parts):
         systems += [SYSTEMS[name] for name in (*chosen(settings), *FASTEST_PEERS)]
-    if "handlers" in settings.parts:
+    if {"handlers", "billing"}.intersection(settings.parts):
         systems.append(SYSTEMS["dramatiq"])
     if "orders" in settings.parts:
         systems += ORDER_SYSTEMS

@@ -1,10 +1,12 @@
 """The parts of the benchmark: who is measured in which order."""
 
 from collections.abc import Sequence
+from contextlib import ExitStack
 from dataclasses import dataclass
 from itertools import product
 
 from benchmarks.backlog import backlog
+from benchmarks.billing import measure as billing
 from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
@@ -32,6 +34,8 @@ from benchmarks.systems import (
     PEERS,
     PLAIN,
     SYSTEMS,
+    System,
+    dramatiq_with_billing,
 )
 from benchmarks.tasks import (
     TaskMeasurement,
@@ -113,6 +117,36 @@ class Parts:
             if len(peer) < number:
                 peer.append(handlers.measure_peer_speed(case, servers, thread_count, commands))
         self.screen.say(f"{label}: {ours[-1].rate:,.0f}/s, dramatiq {peer[-1].rate:,.0f}/s")
+
+    def billing(self) -> None:
+        """Compare an aggregate, an application service and dramatiq on an application's tables."""
+        systems = [
+            billing.ours("aggregate", billing.AGGREGATE),
+            billing.ours("application service", billing.SERVICE),
+            *map(dramatiq_with_billing, billing.THREAD_COUNTS),
+        ]
+        with ExitStack() as stack:
+            if self.settings.baseline:
+                systems.insert(
+                    1, stack.enter_context(billing.other_release(self.settings.baseline))
+                )
+            for delay_ms in self.settings.delays_ms:
+                self._bill(systems, delay_ms)
+
+    def _bill(self, systems: Sequence[System], delay_ms: float) -> None:
+        count = round(self.settings.commands * billing.COMMAND_FACTOR)
+        runs = list(product(range(1, self.settings.rounds + 1), systems))
+        speeds = self.results.billing.setdefault(delay_ms, {})
+        with (
+            delayed(self.servers, delay_ms) as servers,
+            self.screen.part(f"an application's tables, delay of {delay_ms:g} ms", len(runs)),
+        ):
+            for number, system in runs:
+                label = f"{number}: {system.name}"
+                with self.screen.run(label, count) as progress:
+                    speed = billing.measure_billing(system, count, servers, progress)
+                self.screen.say(f"{label}: {speed.rate:,.0f} commands/s")
+                speeds.setdefault(system.name, []).append(speed)
 
     def cpu(self) -> None:
         """Measure the CPU time of each handler, in a small project and in a large one."""

@@ -14,7 +14,7 @@ from benchmarks.constants import (
     THREAD_COUNT,
 )
 from benchmarks.handlers.cases import PLAIN_CASE
-from benchmarks.handlers.measure import Comparison
+from benchmarks.handlers.measure import Comparison, Speed
 from benchmarks.handlers.project import FURTHER_TABLE_COUNT
 from benchmarks.latency import LOADS
 from benchmarks.memory import EARLY_TASK_COUNT, TASK_COUNT
@@ -50,6 +50,8 @@ def sheets(results: Results) -> Iterator[Sheet]:
     yield from _throughputs(results)
     for delay_ms, comparison in results.handlers.items():
         yield _handlers(delay_ms, comparison)
+    for delay_ms, speeds in results.billing.items():
+        yield _billing(delay_ms, speeds)
     if results.handler_cpu:
         yield _handler_cpu(results)
     if results.tasks:
@@ -116,6 +118,17 @@ def _handlers(delay_ms: float, comparison: Comparison) -> Sheet:
     )
     header = ["handler", "rejections", "commands/s", "dramatiq", "ratio"]
     return Sheet(title, [*header, "trips a command", "dramatiq's"], lines)
+
+
+def _billing(delay_ms: float, speeds: dict[str, list[Speed]]) -> Sheet:
+    rates = {name: median(each.rate for each in rounds) for name, rounds in speeds.items()}
+    peer_rate = max(rate for name, rate in rates.items() if name.startswith("dramatiq"))
+    lines = []
+    for name, rate in rates.items():
+        trips = f"{median(each.round_trips for each in speeds[name]):.2f}" if delay_ms else "-"
+        lines.append([name, f"{rate:,.0f}", f"{rate / peer_rate:.2f}", trips])
+    title = f"An application's tables, with a delay of {delay_ms:g} ms"
+    return Sheet(title, ["system", "commands/s", "to the best dramatiq", "trips a command"], lines)
 
 
 def _handler_cpu(results: Results) -> Sheet:

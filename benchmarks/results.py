@@ -6,7 +6,7 @@ from statistics import median
 from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
 from benchmarks.growth import Case
 from benchmarks.handlers.cases import HandlerCase
-from benchmarks.handlers.measure import Comparison
+from benchmarks.handlers.measure import Comparison, Speed
 from benchmarks.latency import Latency
 from benchmarks.memory import MemoryMeasurement
 from benchmarks.orders.measure import OrderMeasurement
@@ -20,13 +20,14 @@ class Results:
     """One entry a round everywhere. `latency`: by system, whose maximum, and the share of it.
 
     `scaling`: rates by what is multiplied, and by its number.
-    `handlers`: by the delay in milliseconds.
+    `handlers`: by the delay in milliseconds. `billing`: by that, and by the system.
     `handler_cpu`: the seconds for a command in the small project, and in the large one.
     """
 
     throughput: dict[str, list[Measurement]] = field(default_factory=dict)
     latency: dict[tuple[str, str, float], list[Latency]] = field(default_factory=dict)
     handlers: dict[float, Comparison] = field(default_factory=dict)
+    billing: dict[float, dict[str, list[Speed]]] = field(default_factory=dict)
     handler_cpu: dict[HandlerCase, list[tuple[float, float]]] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
     coroutines: dict[CoroutineKind, list[CoroutineMeasurement]] = field(default_factory=dict)

@@ -8,6 +8,7 @@ DEFAULT_PARTS = (
     "throughput",
     "sqlite",
     "handlers",
+    "billing",
     "cpu",
     "deadlines",
     "tasks",
@@ -26,6 +27,7 @@ class Settings:
     `delay_ms`: what is added to a round trip to PostgreSQL. The handlers and the latency of orders
     are measured without and with it.
     `handlers`, `rejections`: the cases of the parts `handlers` and `cpu`; by default all.
+    `baseline`: the folder of another release's checkout, which the part `billing` also measures.
     """
 
     rounds: int
@@ -42,6 +44,7 @@ class Settings:
     delay_ms: float
     handlers: tuple[str, ...]
     rejections: tuple[str, ...]
+    baseline: str | None = None
 
     @property
     def delays_ms(self) -> list[float]:
@@ -74,6 +77,7 @@ def read_settings() -> Settings:
         delay_ms=float(os.environ.get("DELAY_MS", "1")),
         handlers=_choices("HANDLERS", tuple(Handler)) or tuple(Handler),
         rejections=_choices("REJECTIONS", tuple(Rejections)) or tuple(Rejections),
+        baseline=os.environ.get("BASELINE") or None,
     )
 
 

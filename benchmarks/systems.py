@@ -1,7 +1,7 @@
 """The systems that are measured: which processes they are, and what they promise."""
 
 import sys
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from benchmarks.constants import THREAD_COUNT, CoroutineKind, Garbage, HandlerBase
 from benchmarks.peers.environment import programs
@@ -131,6 +131,11 @@ DEADLINE_SYSTEMS = ("a deadline each", "no deadline")
 def dramatiq_with_sqlalchemy(thread_count: int) -> System:
     """Return dramatiq with the handlers' work, and this many threads in each of two processes."""
     return _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", thread_count)
+
+
+def dramatiq_with_billing(thread_count: int) -> System:
+    system = _dramatiq("benchmarks.peers.dramatiq_billing_app", thread_count)
+    return replace(system, name=f"dramatiq, 2 x {thread_count} threads")
 
 
 def system_with_tasks(
