@@ -39,6 +39,7 @@ from persistence.engine.value_checks import check_rows_before_storing
 
 # Each set of columns needs its own statement, and a bulk one takes long to build.
 _MAX_BULK_UPDATES = 16
+_NO_COLUMNS = frozenset[str]()
 
 
 class _Fields:
@@ -100,7 +101,9 @@ class ColumnsMap(IdentityMap[D]):
         new = vars(entry.latest_dto)
         if entry.removed is None:
             operation = Operation.UPDATE if old else Operation.INSERT
-            return [RowChange(self._table, operation, self._fields.by_column, old, new)]
+            omits_unchanged = self._is_foreign and entry.key in self._loaded_values
+            named = _NO_COLUMNS if omits_unchanged else None
+            return [RowChange(self._table, operation, self._fields.by_column, old, new, named)]
         operations = [Operation.DELETE]
         if entry.dto is not None or not old:  # The command has also created it.
             operations += [Operation.INSERT, Operation.UPDATE]

@@ -296,7 +296,8 @@ class IdentityMap(ABC, Generic[D]):
             self._unchecked_versions.clear()
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
-            self._evict_unsaved_aggregates(self.touched)  # They are loaded again when needed.
+        unsaved = [entry for entry in self.touched if to_savepoint or not entry.is_changed]
+        self._evict_unsaved_aggregates(unsaved)  # They are loaded again when needed.
         self.begin_command()
 
     @property

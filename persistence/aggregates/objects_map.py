@@ -77,8 +77,17 @@ class ObjectsMap(IdentityMap[D]):
 
     @property
     def is_undoable(self) -> bool:
-        dtos = (entry.undo_state.dto for entry in self.touched if entry.undo_state)
-        return not any(dto is not None and _dto_may_differ_from_stored_row(dto) for dto in dtos)
+        for entry in self.touched:
+            before = entry.undo_state
+            if before is None or before.dto is None:
+                continue
+            # A value may have been changed in place. `undo_command` evicts the aggregate for
+            # that, unless an earlier command's changes are still to be written.
+            if _is_modified(before.dto) or (
+                before.is_changed and _has_untracked_attributes(before.dto)
+            ):
+                return False
+        return True
 
     def end_command(self) -> None:
         for entry in self.touched:

@@ -1,6 +1,6 @@
 """Describes what a command has done to a row that is still to be written."""
 
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from typing import Any
@@ -28,6 +28,7 @@ class RowChange:
         keys: The key in `old` and `new` for each column, by the column's name in lower case.
         old: The values before the command, as far as they are known.
         new: The values to write.
+        named: The columns that an update names even if they are unchanged. None stands for all.
     """
 
     table: sa.Table
@@ -35,6 +36,7 @@ class RowChange:
     keys: Mapping[str, str]
     old: Mapping[str, Any]
     new: Mapping[str, Any]
+    named: Set[str] | None = None
 
     def value(self, column: str) -> Any:
         """Return the value to write, or None if the row has none."""
@@ -49,6 +51,10 @@ class RowChange:
             if key and not is_same_value(self.old.get(key, _UNKNOWN), self.new.get(key)):
                 return True
         return False
+
+    def may_name(self, columns: Collection[str]) -> bool:
+        """Tell whether the statement may name any of these columns."""
+        return self.named is None or not self.named.isdisjoint(columns) or self.concerns(columns)
 
     def leaves_empty(self, columns: Container[str]) -> bool:
         """Tell whether any of these columns gets None."""
@@ -69,7 +75,7 @@ def changes_of_object(state: InstanceState[Any], operation: Operation) -> Iterat
     for name in mutable_columns(state):
         del old[name]  # The value may have been changed in place.
     for table, keys in attribute_names(state.mapper).items():
-        yield RowChange(table, operation, keys, old, state.dict)
+        yield RowChange(table, operation, keys, old, state.dict, _set_by_orm(state.mapper, table))
 
 
 def changes_of_relationships(state: InstanceState[Any]) -> Iterator[RowChange]:
@@ -117,6 +123,12 @@ def attribute_names(mapper: Mapper[Any]) -> dict[sa.Table, dict[str, str]]:
             if isinstance(column, sa.Column):
                 names.setdefault(column.table, {})[column.name.lower()] = attribute.key
     return names
+
+
+@cache
+def _set_by_orm(mapper: Mapper[Any], table: sa.Table) -> frozenset[str]:
+    columns = [each for each in table.columns if each.onupdate or each is mapper.version_id_col]
+    return frozenset(column.name.lower() for column in columns)
 
 
 @lru_cache(MAX_CACHED_STATEMENTS)

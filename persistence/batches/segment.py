@@ -40,6 +40,14 @@ from persistence.engine.errors import translate_error_if_from_our_database, tran
 
 ProjectSession = UnitOfWorkSession | ServiceSession
 
+_CHANGED_BY_SESSION = (
+    "A command that failed or changed nothing has written by the session, or the session holds ORM"
+    " objects of the project. Write after the last check, by statements or unit_of_work.insert."
+)
+_CHANGED_IN_ORM = (
+    "A command that failed or changed nothing had already changed an aggregate of the kind {},"
+    " which the ORM writes. Change it only after the last check."
+)
 _KEPT_OBJECT_MESSAGE = (
     "An ORM object was kept beyond its segment. Cache it by the unit of work, or in `session.info`."
 )
@@ -250,10 +258,8 @@ class Segment:
         refusal = refusal_or_raise(error)
         if refusal and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
-        if not self._is_undoable_in_memory():
-            raise errors.LightSavepointsRequired(
-                f"The command cannot be undone in memory: {type(error).__name__}."
-            ) from error
+        if reason := self._why_memory_cannot_undo():
+            raise errors.LightSavepointsRequired(reason) from error
         self._examine_command()
         self.saved_events.clear()
         if self._session:
@@ -261,10 +267,13 @@ class Segment:
         for identity_map in self._identity_maps:
             identity_map.undo_command()
 
-    def _is_undoable_in_memory(self) -> bool:
+    def _why_memory_cannot_undo(self) -> str | None:
         if self._session and self._session.may_have_changed:
-            return False
-        return all(identity_map.is_undoable for identity_map in self._identity_maps)
+            return _CHANGED_BY_SESSION
+        for identity_map in self._identity_maps:
+            if not identity_map.is_undoable:
+                return _CHANGED_IN_ORM.format(identity_map.aggregate_type)
+        return None
 
     @contextmanager
     def _run_command_in_savepoint(self) -> Iterator[None]:
@@ -300,7 +309,7 @@ class Segment:
         self.check_versions(errors.StatementRefused)
 
     def _prepare_rollback(self, savepoint: SessionTransaction, error: Exception) -> None:
-        self.needed_savepoints |= not self._is_undoable_in_memory()
+        self.needed_savepoints |= self._why_memory_cannot_undo() is not None
         if not translate_error_if_from_our_database(error):
             self._examine_command()
         if not self.session.is_active:

@@ -33,11 +33,13 @@ _WORDS_OF_READS = frozenset(_FUNCTIONS.upper().split() + _KEYWORDS.split())
 _WORDS_OF_WRITES = _WORDS_OF_READS.union(_FURTHER_WORDS.upper().split())
 # SQLAlchemy itself writes these as text, in `count(*)` and in `EXISTS (SELECT 1 …)`.
 _HARMLESS_TEXTS = ("*", "1")
+_ROWID_NAMES = ("rowid", "oid", "_rowid_")  # On SQLite, each may stand for the primary key.
 
 _IDENTIFIER = r'(?:"(?:[^"]|"")+"|[^\W\d][\w$]*)'
 _PATH = rf"{_IDENTIFIER}(?:\.{_IDENTIFIER})*"  # such as schema.table.column
 _PATH_PATTERN = re.compile(rf"(?i)(\b(?:FROM|JOIN|USING)\s+)?({_PATH})(\()?")
 _INSERT_PATTERN = re.compile(rf"^INSERT INTO {_PATH}")
+_UPDATE_PATTERN = re.compile(rf"UPDATE\s{_PATH}\sSET\s")  # without a prefix such as OR REPLACE
 _PARAMETER_PATTERN = re.compile(r"%\([^)]*\)s|__\[POSTCOMPILE_\w+")
 _OPERATOR_PATTERN = re.compile(r"[-+*/<>=~!@#%^&|`?]+")
 _WORD_BEFORE_PARENTHESIS_PATTERN = re.compile(r'([\w."]+)\s*\(')
@@ -64,12 +66,15 @@ class Statement(NamedTuple):
         target: The table that it writes, or None if it only reads.
         operations: The bits of each `Operation` on that table.
         classes: The classes whose objects a query returns.
+        assigned: All that may be the name of a column that it sets, in lower case. None unless it
+            is an UPDATE that does no more than that.
     """
 
     names: frozenset[Name]
     target: Name | None = None
     operations: int = 0
     classes: frozenset[type] = frozenset()
+    assigned: frozenset[str] | None = None
 
 
 _statements: WeakKeyDictionary[Compiled, Statement | None] = WeakKeyDictionary()
@@ -153,7 +158,7 @@ def _describe(compiled: Compiled) -> Statement | None:
     columns.update(each.name for each in statement.table.columns)
     target = name_of(statement.table, compiled.dialect)
     names = frozenset([target, *_find_names(sql, columns)])
-    return Statement(names, target, _operations(statement, sql))
+    return Statement(names, target, _operations(statement, sql), assigned=_find_assigned(sql))
 
 
 def _operations(statement: sa.UpdateBase, sql: str) -> int:
@@ -162,11 +167,20 @@ def _operations(statement: sa.UpdateBase, sql: str) -> int:
     return Operation.INSERT | Operation.UPDATE if "DO UPDATE" in sql else Operation.INSERT
 
 
+def _find_assigned(sql: str) -> frozenset[str] | None:
+    """Return the first name of each path: SET names bare columns, and WHERE their tables."""
+    if not _UPDATE_PATTERN.match(sql):
+        return None
+    paths = (path for _, path, _ in _PATH_PATTERN.findall(_without_parameters(sql)))
+    names = frozenset(_split_path(path)[0].lower() for path in paths)
+    return names if names.isdisjoint(_ROWID_NAMES) else None
+
+
 def _find_names(sql: str, columns: set[str]) -> Iterator[Name]:
     """Yield the names in SQL, except for those that can only be keywords or columns."""
-    sql = _PARAMETER_PATTERN.sub("", sql).replace("%%", "%")
+    sql = _without_parameters(sql)
     for keyword, path, parenthesis in _PATH_PATTERN.findall(sql):
-        first, *rest = map(_unquote, re.findall(_IDENTIFIER, path))
+        first, *rest = _split_path(path)
         if rest:
             yield first, rest[0]
         is_keyword = path.isupper() and '"' not in path
@@ -174,6 +188,14 @@ def _find_names(sql: str, columns: set[str]) -> Iterator[Name]:
             yield None, first
     for operator in _OPERATOR_PATTERN.findall(sql):
         yield None, operator
+
+
+def _without_parameters(sql: str) -> str:
+    return _PARAMETER_PATTERN.sub("", sql).replace("%%", "%")
+
+
+def _split_path(path: str) -> list[str]:
+    return list(map(_unquote, re.findall(_IDENTIFIER, path)))
 
 
 def _unquote(identifier: str) -> str:

@@ -14,6 +14,9 @@ NAIVE_NOON = datetime(2027, 3, 1, 12)
 SUM_SQL = "SELECT CAST(sum(total) AS integer) FROM carts"
 DOUBLE_SQL = "UPDATE carts SET total = total * 2"
 DOUBLE = carts.update().values(total=carts.c.total * 2)
+noted_trail = sa.table("trail", sa.column("amount"), sa.column("note"))
+NOTE_TRAIL = noted_trail.update().where(noted_trail.c.amount > 0).values(note=1)
+MOVE_TRAIL = trail.update().values(amount=trail.c.amount + 10)
 RAISE_AMOUNTS = receipts.update().values(amount=receipts.c.amount + 100)
 
 
@@ -38,6 +41,11 @@ def redefine(name, constraint, type="integer"):
     return f"{alter} DROP COLUMN {column}; {alter} ADD COLUMN {column} {type} {constraint}"
 
 
+def audit_of(columns, table="carts"):
+    """Return a trigger that runs only if an update names one of some columns."""
+    return trigger(f"AFTER UPDATE OF {columns} ON {table}", "INSERT INTO trail VALUES (NEW.total)")
+
+
 VIEW_OF_CARTS = "CREATE VIEW totals AS SELECT total AS amount FROM carts"
 VIEW_OF_LEDGER = "CREATE VIEW amounts AS SELECT amount FROM ledger"
 UNIQUE_SEAT = "CREATE UNIQUE INDEX unique_seat ON carts (seat)"
@@ -47,6 +55,10 @@ LEDGER_IS_AUDITED = trigger(
 )
 CARTS_ARE_AUDITED = trigger(
     "AFTER UPDATE ON carts", "INSERT INTO trail VALUES (NEW.total)", "audits_carts"
+)
+KEY_TO_AMOUNTS = (
+    "CREATE UNIQUE INDEX unique_amount ON trail (amount); ALTER TABLE trail ADD note integer; "
+    + redefine("carts.seat", "REFERENCES trail (amount) ON UPDATE CASCADE")
 )
 CARTS_ARE_NUMBERED = trigger(
     "AFTER INSERT ON carts", "UPDATE carts SET seat = 103 WHERE id = 3 AND id = NEW.id", "numbers"

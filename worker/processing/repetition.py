@@ -84,7 +84,7 @@ class Planner:
         self._commands_left_with_savepoints = 0
         self._commands_left_alone: dict[type, int] = {}
         self._logged_types: set[type] = set()
-        self._logged_refusals: set[str] = set()
+        self._logged_reasons: set[str] = set()
 
     def run(self, batch: MessageBatch, run_transaction: Callable[[Plan], T]) -> T:
         """Run the transaction of a batch until none of its shortcuts fails."""
@@ -103,14 +103,20 @@ class Planner:
                     raise
                 if isinstance(error, errors.LightSavepointsRequired):
                     self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
+                    if self._is_new_reason(error):
+                        log.info("commands get savepoints", because=str(error))
                 way = "other segments" if slower.savepoints is plan.savepoints else "savepoints"
                 log.debug(f"again, with {way}", commands=len(batch), because=str(error))
                 plan = slower
 
     def _log_if_segment_refused(self, error: errors.PersistenceError) -> None:
-        if isinstance(error, errors.SegmentRefused) and str(error) not in self._logged_refusals:
-            self._logged_refusals.add(str(error))
+        if isinstance(error, errors.SegmentRefused) and self._is_new_reason(error):
             log.warning("batches with several segments are split", because=str(error))
+
+    def _is_new_reason(self, error: errors.PersistenceError) -> bool:
+        is_new = str(error) not in self._logged_reasons
+        self._logged_reasons.add(str(error))
+        return is_new
 
     def runs_alone(self, item: DecodedMessage) -> bool:
         """Tell whether a command of the same type has recently been unproven."""

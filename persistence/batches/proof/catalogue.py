@@ -25,7 +25,7 @@ class Kind(StrEnum):
     TABLE = "table"  # Its full name is `other`. A partition has that of the partitioned table.
     NOT_ORDINARY = "not ordinary"  # It is a view, a foreign table or the like.
     # Code with the name `label` runs at the `operations`.
-    TRIGGER = "trigger"
+    TRIGGER = "trigger"  # With `other_columns`, an update runs it only if it names one of them.
     RULE = "rule"
     POLICY = "policy"
     FUNCTION = "function"
@@ -34,7 +34,8 @@ class Kind(StrEnum):
     EXCLUDED = "excluded"  # … are in an exclusion, or in a unique index with an expression.
     REFERS = "refers"  # … are a foreign key to the `other_columns` of `other`.
     REFERRED = "referred"  # … are the target of such a key of `other`.
-    CHECKED = "checked"  # … have a CHECK or a project's type, or choose the partition.
+    CHECKED = "checked"  # … have a CHECK or a project's type.
+    PARTITION_KEY = "partition key"  # … choose the partition.
     POSITIVE = "positive"  # … have a CHECK with only the lower bound 0.
     TYPED = "typed"  # … have the type `label`, or a domain over it.
     REQUIRED = "required"  # … are NOT NULL.
@@ -80,6 +81,7 @@ class TableFacts:
     dialect_name: str
     aggregates: list[AggregateTable]
     is_ordinary: bool = True
+    is_partitioned: bool = False
     code: list[Fact] = field(default_factory=list)
     version_triggers: list[Fact] = field(default_factory=list)
     has_harmless_trigger: bool = False
@@ -228,6 +230,7 @@ class Catalogue:
         full_name = _full_name(name, self._facts[name])
         aggregates = self._aggregate_tables.get(full_name, [])
         table = TableFacts(full_name, name[1], dialect_name, aggregates)
+        table.is_partitioned = any(fact.kind is Kind.PARTITION_KEY for fact in self._facts[name])
         for fact in self._facts[name]:
             if not (table.aggregates and self._is_known_from_mapping(table, fact)):
                 self._add(table, fact)
@@ -279,7 +282,7 @@ class Catalogue:
                 table.referrers.append(fact)
             case Kind.UNIQUE | Kind.EXCLUDED:
                 table.unique.update(fact.columns)
-            case Kind.CHECKED | Kind.POSITIVE:
+            case Kind.CHECKED | Kind.POSITIVE | Kind.PARTITION_KEY:
                 table.checked.update(fact.columns)
             case Kind.TYPED:
                 table.types.update(dict.fromkeys(fact.columns, fact.label))

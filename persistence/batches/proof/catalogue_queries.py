@@ -64,13 +64,13 @@ _RULES = f"""
     SELECT 'rule', rulename::text, {_ANY_WRITE}, NULL, NULL, NULL
     FROM pg_rewrite WHERE relhasrules AND ev_class = t.oid AND ev_enabled IN ('O', 'A')
 """
-# An update can move a row to another partition, by a deletion and an insert. The column is that
-# of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
+# An update can move a row to another partition, by a deletion and an insert, whichever columns it
+# names. The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
 _TRIGGERS = f"""
     SELECT 'trigger', tgname::text, tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int,
         CASE WHEN tgtype = {_BEFORE_UPDATE_FOR_EACH_ROW}
             THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
-        END, NULL, NULL
+        END, CASE WHEN NOT relispartition THEN t.oid END, tgattr::int2[]
     FROM pg_trigger
     WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal AND tgenabled IN ('O', 'A')
 """
@@ -124,7 +124,7 @@ _REFERRERS = """
         AND oid = ANY(ARRAY(SELECT tgconstraint FROM pg_trigger WHERE tgrelid = t.oid))
 """
 _PARTITION_KEY = """
-    SELECT 'checked', '', 0, partattrs::int2[], NULL, NULL
+    SELECT 'partition key', '', 0, partattrs::int2[], NULL, NULL
     FROM pg_partitioned_table WHERE relkind = 'p' AND partrelid = t.oid
 """
 _COLUMN_TYPES = f"""
@@ -224,7 +224,8 @@ SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_array(
 FROM facts
 """
 
-# SQLite has some facts only in the text of a definition. Those count for all columns.
+# SQLite has some facts only in the text of a definition. Those count for all columns, and so
+# does a trigger's UPDATE OF, unless it lists nothing but plain names of columns.
 SQLITE = f"""
 WITH objects AS MATERIALIZED (
     SELECT type, name, lower(tbl_name) AS table_name,
@@ -240,6 +241,12 @@ WITH objects AS MATERIALIZED (
 ), tables AS MATERIALIZED (
     SELECT *, (SELECT json_group_array(c.name) FROM pragma_table_xinfo(table_name) AS c) AS columns
     FROM found WHERE type = 'table' AND position < :count
+), triggers AS MATERIALIZED (
+    SELECT *, ',' || substr(rest, 1, instr(rest, 'ON' || upper(table_name)) - 1) || ',' AS listed
+    FROM (
+        SELECT *, substr(definition, instr(definition, 'UPDATEOF') + length('UPDATEOF')) AS rest
+        FROM found WHERE type = 'trigger'
+    )
 ), foreign_keys AS MATERIALIZED (
     SELECT table_name AS source, lower(k."table") AS target,
         json_group_array(k."from") AS source_columns,
@@ -258,7 +265,10 @@ WITH objects AS MATERIALIZED (
     UNION SELECT position, 'trigger', name, coalesce(nullif(
         {_INSERT} * (definition LIKE '%INSERTON%') + {_DELETE} * (definition LIKE '%DELETEON%')
             + {_UPDATE} * (definition GLOB '*UPDATEO[NF]*'),
-    0), {_ANY_WRITE}), '[]', NULL, '[]' FROM found WHERE type = 'trigger'
+    0), {_ANY_WRITE}), '[]', NULL, (
+        SELECT iif(sum(length(c.name) + 1) + 1 = length(listed), json_group_array(c.name), '[]')
+        FROM pragma_table_xinfo(table_name) AS c WHERE instr(listed, ',' || upper(c.name) || ',')
+    ) FROM triggers
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables
     WHERE replace(definition, 'CHECK(VERSION>0)', '') GLOB '*CHECK[(/-]*'

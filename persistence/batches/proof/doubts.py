@@ -78,7 +78,7 @@ REFERRED_CREATION = Doubt(
     "it adds a row to {}, to which an earlier command's row may refer",
     "choose its key in the handler, and add it before the rows that refer to it",
 )
-REFERRED_TABLE = Doubt("it writes {}, to which {} refers", "make its rows aggregates")
+REFERRED_TABLE = Doubt("it adds a row to {}, to which {} refers", "make its rows aggregates")
 
 # Python
 

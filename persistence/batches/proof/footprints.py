@@ -118,7 +118,7 @@ class Footprints:
         (target,) = self._look_up([statement.target])
         yield target, statement.operations
         # An update or a deletion may cascade. The list grows meanwhile.
-        changed = [] if statement.operations == Operation.INSERT else [target]
+        changed = [target] if _may_cascade(statement, target) else []
         for table in changed:
             for referrer in self.referrers(table):
                 yield referrer, Operation.UPDATE | Operation.DELETE
@@ -132,6 +132,16 @@ class Footprints:
         return self._catalogue.look_up(self._transaction, names)
 
 
+def _may_cascade(statement: Statement, table: TableFacts) -> bool:
+    """Tell whether a write may change or remove a value that a foreign key refers to."""
+    if statement.operations == Operation.INSERT:
+        return False
+    if statement.assigned is None or table.is_partitioned:  # A row may leave its partition.
+        return True
+    changed = statement.assigned | table.generated
+    return any(changed.intersection(key.columns) for key in table.referrers)
+
+
 def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
     """Tell whether the database may refuse or alter a row, so it must see this state of it."""
     for column in table.converted:
@@ -141,4 +151,6 @@ def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
         return True
     if change.operation is Operation.INSERT and table.has_harmless_trigger:
         return True  # Otherwise the trigger would see no update at all.
+    if change.operation is Operation.INSERT and any(each.other_columns for each in table.code):
+        return True  # Only the update of a loaded row leaves out the columns of such a trigger.
     return change.leaves_empty(table.required)

@@ -145,7 +145,7 @@ class Proof:
                 yield from _check_database_code(table, operations)
         for table, change in command.changes:
             if table.code:
-                yield from _check_database_code(table, change.operation)
+                yield from _check_database_code(table, change.operation, change)
             for trigger in table.version_triggers:
                 if not change.concerns(trigger.columns):
                     yield doubts.VERSION_TRIGGER.about(trigger.label)
@@ -197,11 +197,10 @@ class Proof:
         for table, change in command.changes + command.new_rows:
             if change.operation is Operation.INSERT and self._references.may_lead_to(table, change):
                 yield doubts.REFERRED_CREATION.about(table.label)
-        # It writes no table that an aggregate refers to.
+        # It adds no row to a table that an aggregate refers to. Other writes count as cascades.
         for table, operations in command.accesses:
-            for referrer in (
-                self._footprints.referrers(table) if operations != Operation.READ else ()
-            ):
+            is_insert = operations & Operation.INSERT
+            for referrer in self._footprints.referrers(table) if is_insert else ():
                 if referrer.aggregates:
                     yield doubts.REFERRED_TABLE.about(table.label, referrer.label)
 
@@ -250,9 +249,19 @@ def _chooses_key(table: TableFacts, change: RowChange) -> bool:
     return any(change.value(column) is not None for column in table.unique & table.filled)
 
 
-def _check_database_code(table: TableFacts, operations: int) -> Iterator[Doubt]:
+def _may_name(table: TableFacts, change: RowChange, columns: Collection[str]) -> bool:
+    """Tell whether the statement for an aggregate's row may run a trigger UPDATE OF `columns`."""
+    always_named = table.generated.union(*(part.owner | part.version for part in table.aggregates))
+    return change.may_name(columns) or not always_named.isdisjoint(columns)
+
+
+def _check_database_code(
+    table: TableFacts, operations: int, change: RowChange | None = None
+) -> Iterator[Doubt]:
     for code in table.code:
         if not code.operations & operations:
+            continue
+        if change and code.other_columns and not _may_name(table, change, code.other_columns):
             continue
         if code.kind is Kind.TRIGGER:
             yield doubts.TRIGGER.about(code.label)

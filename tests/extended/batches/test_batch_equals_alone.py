@@ -29,6 +29,7 @@ from tests.support.program_model import (
     carts,
     ledger,
     receipts,
+    trail,
     visits,
 )
 from tests.support.program_steps import (
@@ -39,8 +40,11 @@ from tests.support.program_steps import (
     DOUBLE,
     DOUBLE_SQL,
     IN_TOKYO,
+    KEY_TO_AMOUNTS,
     LEDGER_IS_AUDITED,
+    MOVE_TRAIL,
     NAIVE_NOON,
+    NOTE_TRAIL,
     POLICY,
     RAISE_AMOUNTS,
     SUM_SQL,
@@ -56,6 +60,7 @@ from tests.support.program_steps import (
     ask_sum,
     assign,
     audit_flushes,
+    audit_of,
     change_unsaved_cart,
     count_items,
     crash,
@@ -156,6 +161,15 @@ def portable_dangers(new_id, cart_id):
             [insert(ledger, amount=1)], [LEDGER_IS_AUDITED], beside=[ask_sum("trail.amount")]
         ),
         "trigger of updates": Danger([ask_sum("trail.amount")], [CARTS_ARE_AUDITED]),
+        "trigger of a column": Danger(
+            SEATS,
+            [audit_of("at, seat")],
+            mappings=["foreign", "foreign", "foreign lines", "plain", "default"],
+            beside=[ask_sum("trail.amount")],
+        ),
+        "trigger of a filled column": Danger(
+            [ask_sum("trail.amount")], [audit_of("filled")], mappings=["onupdate", "generated"]
+        ),
         "trigger of new carts": Danger([show("seat")], [CARTS_ARE_NUMBERED]),
         "key to carts": Danger(
             [*link, remove()], [redefine("receipts.cart_id", "REFERENCES carts")]
@@ -172,6 +186,11 @@ def portable_dangers(new_id, cart_id):
             ],
             [redefine("carts.seat", "REFERENCES receipts ON DELETE SET NULL")],
             beside=[*SEATS, show("seat")],
+        ),
+        "key to an updated table": Danger(
+            [insert(trail, amount=1), execute(MOVE_TRAIL)],
+            [KEY_TO_AMOUNTS],
+            beside=[assign(seat=1), show("seat"), execute(NOTE_TRAIL)],
         ),
         "key between aggregates": Danger(
             [*SEATS, remove()], [redefine("kiosks.seat", "REFERENCES carts")]
@@ -227,6 +246,9 @@ def portable_dangers(new_id, cart_id):
         ),
         "stored list": Danger([insert_tags(), add_tags(new_id)], beside=[tag("b")]),
         "unsaved": Danger([change_unsaved_cart(cart_id)]),
+        "failure after a change in place": Danger(
+            [reject(), unchanged()], mappings=["default", "foreign lines"], beside=[tag("b")]
+        ),
         "removal": Danger([remove()]),
         "context": Danger(
             [set_clerk(new_id), insert(visits)],

@@ -26,8 +26,11 @@ from tests.support.program_steps import (
     CARTS_ARE_NUMBERED,
     DOUBLE,
     DOUBLE_SQL,
+    KEY_TO_AMOUNTS,
     LEDGER_DOUBLES,
     LEDGER_IS_AUDITED,
+    MOVE_TRAIL,
+    NOTE_TRAIL,
     PARTITIONS,
     POLICY,
     SUM_SQL,
@@ -40,6 +43,7 @@ from tests.support.program_steps import (
     ask_sum,
     assign,
     audit_flushes,
+    audit_of,
     drop_line,
     execute,
     function,
@@ -478,6 +482,18 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
     both={
         "a trigger of aggregates": (Program([cart()] * 3, [CARTS_ARE_AUDITED]), [1, 2, 3]),
         "a trigger of rows": (Program([cart(ENTRY)] * 3, [LEDGER_IS_AUDITED]), [1, 2, 3]),
+        "a trigger of a changed column": (
+            Program([cart(assign(seat=seat)) for seat in (1, 2, 2)], [audit_of("seat")], "foreign"),
+            [1, 2],
+        ),
+        "a trigger of a column that each update names": (
+            Program([cart()] * 3, [audit_of("seat")]),
+            [1, 2, 3],
+        ),
+        "a trigger of several columns": (
+            Program([cart()] * 3, [audit_of('seat, "total"')], "foreign"),
+            [1, 2, 3],
+        ),
         "a trigger of removals": (
             Program(
                 [cart(), cart(remove()), cart()],
@@ -506,6 +522,103 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
 )
 def test_each_command_is_audited_by(database, program, amounts):
     check(database, program, stored={"trail.amount": amounts})
+
+
+@cases(("mapping",), both={"onupdate": ("onupdate",)}, postgresql={"generated": ("generated",)})
+def test_a_later_command_sees_the_audit_of_a_column_that_is_filled(database, mapping):
+    batch = [cart(), kiosk(ask_sum("trail.amount"))]
+    check(database, Program(batch, [audit_of("filled")], mapping), [OK, [1]])
+
+
+@on_both
+def test_a_save_without_an_event_runs_the_trigger_of_the_version(database):
+    def save_silently(scope):
+        repository = scope.runner.cart_entry.repository(scope.unit)
+        found = repository.find(1)
+        found.dto.total += 1
+        repository.save(found, [])
+
+    batch = [kiosk(save_silently), kiosk(ask_sum("trail.amount"))]
+    check(database, Program(batch, [audit_of("version")], "foreign"), [OK, [1]])
+
+
+@on_both
+def test_a_new_row_that_was_written_early_does_not_run_the_trigger_of_a_column(database):
+    batch = [cart(id=3, listener=[ENTRY, ask(LEDGER_SUM)])] * 3
+    program = Program(batch, [audit_of("seat")], "foreign")
+    check(database, program, [[1], [2], [3]], {"trail.amount": []})
+
+
+def test_a_row_that_moves_to_another_partition_runs_the_trigger_of_any_column(postgresql):
+    partitions = """
+        ALTER TABLE carts RENAME TO pattern;
+        CREATE TABLE carts (LIKE pattern) PARTITION BY LIST (total);
+        CREATE TABLE first PARTITION OF carts FOR VALUES IN (0);
+        CREATE TABLE other PARTITION OF carts DEFAULT
+    """
+    audit = trigger("AFTER DELETE OR UPDATE OF seat ON carts", "INSERT INTO trail VALUES (7)")
+    batch = [cart(), kiosk(ask_sum("trail.amount"))]
+    check(postgresql, Program(batch, [partitions, audit], "foreign"), [OK, [7]])
+
+
+KEY_TO_DOUBLES = (
+    "ALTER TABLE trail ADD doubled integer GENERATED ALWAYS AS (amount * 2) STORED;"
+    " CREATE UNIQUE INDEX unique_double ON trail (doubled); "
+    + redefine("carts.seat", "REFERENCES trail (doubled) ON UPDATE CASCADE")
+)
+KEY_TO_PARTITION = """
+    DROP TABLE trail;
+    CREATE TABLE trail (amount integer, id integer DEFAULT 1) PARTITION BY LIST (amount);
+    CREATE TABLE first PARTITION OF trail (UNIQUE (id)) FOR VALUES IN (1);
+    CREATE TABLE other PARTITION OF trail DEFAULT;
+""" + redefine("carts.seat", "REFERENCES first (id) ON DELETE SET NULL")
+KEY_TO_ROWID = "DROP TABLE trail; CREATE TABLE trail (amount integer PRIMARY KEY); " + redefine(
+    "carts.seat", "REFERENCES trail ON UPDATE CASCADE"
+)
+MOVE_ROWID = sa.table("trail", sa.column("rowid")).update().values(rowid=11)
+
+
+def check_cascade(database, schema, update, seat, later_seat):
+    earlier = [kiosk(insert(trail, amount=1)), cart(assign(seat=seat))]
+    program = Program(
+        [cart(), kiosk(execute(update)), cart(show("seat"))], [schema], earlier=earlier
+    )
+    check(database, program, [OK, OK, OK, OK, [later_seat]])
+
+
+@cases(
+    ("schema", "seat", "later_seat"),
+    both={"a column": (KEY_TO_AMOUNTS, 1, "11"), "a generated column": (KEY_TO_DOUBLES, 2, "22")},
+    postgresql={"a partition": (KEY_TO_PARTITION, 1, "None")},
+)
+def test_an_update_cascades_to_an_aggregate_that_refers_to(database, schema, seat, later_seat):
+    check_cascade(database, schema, MOVE_TRAIL, seat, later_seat)
+
+
+def test_an_update_of_the_rowid_cascades_to_an_aggregate(sqlite):
+    check_cascade(sqlite, KEY_TO_ROWID, MOVE_ROWID, 1, "11")
+
+
+def test_an_update_that_replaces_a_row_cascades_to_an_aggregate(sqlite):
+    schema = (
+        "DROP TABLE trail; CREATE TABLE trail (amount integer UNIQUE, note integer UNIQUE); "
+        + redefine("carts.seat", "REFERENCES trail (amount) ON DELETE SET NULL")
+    )
+    earlier = [kiosk(insert(trail, amount=1), insert(trail, amount=2)), cart(assign(seat=1))]
+    replace = execute(NOTE_TRAIL.prefix_with("OR REPLACE"))
+    program = Program([cart(), kiosk(replace), cart(show("seat"))], [schema], earlier=earlier)
+    check(sqlite, program, [OK, OK, OK, OK, ["None"]])
+
+
+@on_both
+@pytest.mark.parametrize(("end", "outcome"), [(reject(), REJECTED), (unchanged(), OK)], ids=repr)
+def test_a_change_in_place_ends_with_its_command(database, end, outcome):
+    def tag_other_cart(scope):
+        scope.runner.cart_entry.repository(scope.unit).find(1).dto.tags.append("lost")
+
+    batch = [kiosk(tag_other_cart, end), cart(tag("kept"))]
+    program = Program(batch, mapping="default")
+    check(database, program, [outcome, OK], {"carts.tags": [["kept"], []]})
 
 
 @on_both

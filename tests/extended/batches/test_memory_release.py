@@ -12,9 +12,11 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
+from tests.support.own_tables import samples_have_own_tables
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 
+__all__ = ["samples_have_own_tables"]
 LARGE = "x" * 2**20
 HUGE = 2 * 2**20
 THING = uuid4()

@@ -17,6 +17,8 @@ from tests.support.program_model import CARTS_SUM, CLERK, LEDGER_SUM, Receipt, l
 from tests.support.program_steps import (
     BERLIN_NIGHT,
     CARTS_ARE_AUDITED,
+    KEY_TO_AMOUNTS,
+    NOTE_TRAIL,
     PARTITIONS,
     RAISE_AMOUNTS,
     UNIQUE_SEAT,
@@ -24,6 +26,7 @@ from tests.support.program_steps import (
     add_line,
     ask,
     assign,
+    audit_of,
     change_unsaved_cart,
     drop_line,
     execute,
@@ -34,6 +37,7 @@ from tests.support.program_steps import (
     remove,
     tag,
     trigger,
+    unchanged,
 )
 from tests.support.programs import Program, Runner, cart, cases, check, kiosk
 from worker.definition.component import read_definition
@@ -53,6 +57,11 @@ stamped = sa.Table("trail", sa.MetaData(), sa.Column("amount", sa.Integer, defau
 statistics = sa.Table("statistics", sa.MetaData(), sa.Column("carts", sa.Integer))
 
 
+@pytest.fixture(autouse=True)
+def samples_have_own_tables():
+    """Override the folder's fixture: a program's mapping tells whose its tables are."""
+
+
 def observe(database, program):
     """Run a program in batches. Its `segments` have the number of each command's unit of work."""
     statements = []
@@ -67,6 +76,7 @@ def observe(database, program):
     return SimpleNamespace(
         segments=list(map(list(dict.fromkeys(units)).index, units)),
         alone=[line for line in logs if line["event"] == "commands of this type run alone"],
+        savepoints=[line for line in logs if line["event"] == "commands get savepoints"],
         repetition_count=sum(line["event"].startswith("again") for line in logs),
         statements=statements,
     )
@@ -74,6 +84,10 @@ def observe(database, program):
 
 def thrice(*steps, **options):
     return Program([cart(*steps)] * 3, **options)
+
+
+def read_cart(scope):
+    scope.runner.cart_entry.repository(scope.unit).find(1)
 
 
 def set_and_reset(scope):
@@ -110,6 +124,13 @@ def set_and_reset(scope):
         "a trigger of another operation": (
             thrice(schema=[trigger("AFTER DELETE ON carts", "UPDATE trail SET amount = 1")]),
         ),
+        "a trigger of other columns": (thrice(schema=[audit_of("at, seat")], mapping="foreign"),),
+        "a trigger of a column that the ORM leaves out": (
+            Program([cart(id=1), cart(id=2)], [audit_of("seat")], "default"),
+        ),
+        "an update of a column that no aggregate refers to": (
+            thrice(execute(NOTE_TRAIL), schema=[KEY_TO_AMOUNTS]),
+        ),
         "a column with the name of a table": (
             thrice(
                 execute(statistics.update().values(carts=statistics.c.carts + 1)),
@@ -128,6 +149,9 @@ def set_and_reset(scope):
         "a default without arguments": (thrice(insert(stamped)),),
         "a removal": (Program([cart(), cart(remove()), cart(id=2)]),),
         "a rejection": (Program([cart(), cart(insert(ledger, id=1), reject()), cart()]),),
+        "a command that only reads a JSON column through the ORM": (
+            Program([kiosk(read_cart, unchanged()), cart(), kiosk()], mapping="default"),
+        ),
         "an unsaved change": (Program([cart(), kiosk(change_unsaved_cart(1)), cart()]),),
         "a context variable that is reset": (thrice(set_and_reset),),
     },
@@ -213,6 +237,22 @@ def test_the_log_says_once_why_a_type_runs_alone(database):
     assert (line["command_type"], seen.repetition_count) == ("cart.Use0", 0)
     assert "audits_carts" in line["because"]
     assert "HARMLESS_TRIGGERS" in line["to_share"]
+
+
+@pytest.mark.parametrize(
+    ("steps", "mapping", "reason"),
+    [
+        ([], "default", "changed an aggregate of the kind cart"),
+        ([execute(RAISE_AMOUNTS)], "plain", "has written by the session"),
+    ],
+)
+def test_the_log_says_once_why_commands_get_savepoints(sqlite, monkeypatch, steps, mapping, reason):
+    monkeypatch.setattr(repetition, "COMMANDS_WITH_SAVEPOINTS", 0)
+    batch = [cart(*steps, reject()), cart(id=2)]
+    seen = observe(sqlite, Program(batch, mapping=mapping, earlier=batch))
+    (line,) = seen.savepoints
+    assert reason in line["because"]
+    assert seen.repetition_count == 2
 
 
 def test_after_three_repetitions_all_commands_run_alone(sqlite):
