@@ -105,18 +105,33 @@ SELECT_LOWEST_OUTBOX_ID = select_filtered_by_component(outbox, sa.func.min(outbo
 DELETE_OUTBOX_ROWS_BY_ID = outbox.delete().where(ColumnInListCondition(outbox.c.id))
 
 
-def has_unsent_reply(
-    database: Database, component_name: str, *, queue: str, type_: str, correlation_id: str
-) -> bool:
-    """Tell whether such a reply is still in the outbox. Raises `PersistenceError`."""
-    exists = sa.exists().where(
-        outbox.c.component == component_name,
-        outbox.c.reply_to == queue,
-        outbox.c.type == type_,
-        outbox.c.correlation_id == correlation_id,
-    )
-    with translate_driver_errors(), database.autocommit_connection() as connection:
-        return bool(connection.scalar(sa.select(exists)))
+class UnsentReplies:
+    """Tells whether a reply of one type is still in the outbox.
+
+    A search reads all replies. So it remembers the ids that it finds, and asks for those first.
+    """
+
+    def __init__(self, database: Database, component_name: str, type_: str) -> None:
+        self._database = database
+        self._query = sa.select(outbox.c.id, outbox.c.reply_to, outbox.c.correlation_id).where(
+            outbox.c.component == component_name,
+            outbox.c.reply_to.is_not(None),
+            outbox.c.type == type_,
+        )
+        self._ids: dict[tuple[str, str], int] = {}  # by the queue and the correlation id
+
+    def include(self, queue: str, correlation_id: str) -> bool:
+        """Tell whether there is such a reply. Raises `PersistenceError`."""
+        key = queue, correlation_id
+        if key in self._ids and key in self._find(outbox.c.id == self._ids[key]):
+            return True
+        self._ids = self._find()
+        return key in self._ids
+
+    def _find(self, *conditions: sa.ColumnElement[bool]) -> dict[tuple[str, str], int]:
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
+            rows = connection.execute(self._query.where(*conditions))
+            return {(row.reply_to, row.correlation_id): row.id for row in rows}
 
 
 def check_outbox_deletable(database: Database, component_name: str) -> None:

@@ -14,7 +14,7 @@ from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
-from persistence.outbox.store import has_unsent_reply
+from persistence.outbox.store import UnsentReplies
 from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
@@ -143,6 +143,9 @@ class SnapshotSource:
             lock_timeout=SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS,
         )
         self._operations = OperationStore(self._database, settings.component_name)
+        self._unsent_outcomes = UnsentReplies(
+            self._database, settings.component_name, SnapshotBegun.__name__
+        )
         # A snapshot that has begun before an aggregate became private stops at that aggregate.
         self._aggregates = {entry.name: entry for entry in component.aggregates if entry.publish}
         self._logged_errors = LoggedErrors()
@@ -217,13 +220,7 @@ class SnapshotSource:
         """Tell whether the first page must wait for `SnapshotBegun`, which is sent as a reply."""
         if any(progress.counts.values()):
             return False
-        return has_unsent_reply(
-            self._database,
-            self._component.settings.component_name,
-            queue=request.queue,
-            type_=SnapshotBegun.__name__,
-            correlation_id=request.correlation_id,
-        )
+        return self._unsent_outcomes.include(request.queue, request.correlation_id)
 
     def _let_other_snapshots_go_first(self) -> None:
         self._postpone_snapshot(SNAPSHOT_REQUEST_POLL_SECONDS)

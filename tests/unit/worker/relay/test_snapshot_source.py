@@ -55,6 +55,12 @@ class Shop:
         with self.database.engine.begin() as connection:
             return insert_replay_or_snapshot_row(connection, now, row)
 
+    def store_reply(self, correlation_id: str) -> None:
+        reply = OutgoingMessage("SnapshotBegun", "{}", "1", correlation_id, 0, {})
+        row = {"component": "tests", "reply_to": "late", **reply._asdict()}
+        with self.database.engine.begin() as connection:
+            connection.execute(outbox.insert(), row)
+
     def publish_page(self, size: int = 1) -> None:
         page = self.source.read(UNUSED_SESSION, size)
         confirmed = PublishStatus("", "late", None)
@@ -103,14 +109,31 @@ def test_a_snapshot_that_waits_for_its_reply_holds_up_no_other(shop, monkeypatch
     # In a busy relay, a postponement may be over by the next turn.
     monkeypatch.setattr("worker.relay.snapshot_source.SNAPSHOT_REQUEST_POLL_SECONDS", 0)
     shop.begin_snapshot("order", correlation_id="waiting")
-    reply = OutgoingMessage("SnapshotBegun", "{}", "1", "waiting", 0, {})
-    with shop.database.engine.begin() as connection:
-        row = {"component": "tests", "reply_to": "late", **reply._asdict()}
-        connection.execute(outbox.insert(), row)
+    shop.store_reply("waiting")
     shop.begin_snapshot("order", correlation_id="ready")
 
     assert shop.finish() == {"order": 4}
     assert {item.message.correlation_id for item in shop.published} == {"ready"}
+
+
+def test_waiting_snapshots_share_one_search_of_the_replies(shop, monkeypatch):
+    monkeypatch.setattr("worker.relay.snapshot_source.SNAPSHOT_REQUEST_POLL_SECONDS", 0)
+    for name in "abc":
+        shop.begin_snapshot("order", correlation_id=name)
+        shop.store_reply(name)
+    statements = []
+    engine = shop.source._database.engine
+    event.listen(engine, "before_cursor_execute", lambda *call: statements.append(call[2]))
+
+    for _ in range(9):
+        shop.publish_page()
+
+    by_id = ["outbox.id =" in each for each in statements if "FROM outbox" in each]
+    assert (shop.published, by_id) == ([], [False] + [True] * 8)
+    with shop.database.engine.begin() as connection:
+        connection.execute(outbox.delete().where(outbox.c.correlation_id == "b"))
+    assert shop.finish() == {"order": 4}
+    assert {item.message.correlation_id for item in shop.published} == {"b"}
 
 
 def test_a_removed_aggregate_that_is_created_again_meanwhile_is_not_missed(shop):
