@@ -101,8 +101,7 @@ class ColumnsMap(IdentityMap[D]):
         new = vars(entry.latest_dto)
         if entry.removed is None:
             operation = Operation.UPDATE if old else Operation.INSERT
-            omits_unchanged = self._is_foreign and entry.key in self._loaded_values
-            named = _NO_COLUMNS if omits_unchanged else None
+            named = _NO_COLUMNS if self._is_foreign else None
             return [RowChange(self._table, operation, self._fields.by_column, old, new, named)]
         operations = [Operation.DELETE]
         if entry.dto is not None or not old:  # The command has also created it.

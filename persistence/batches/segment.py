@@ -41,12 +41,12 @@ from persistence.engine.errors import translate_error_if_from_our_database, tran
 ProjectSession = UnitOfWorkSession | ServiceSession
 
 _CHANGED_BY_SESSION = (
-    "A command that failed or changed nothing has written by the session, or the session holds ORM"
-    " objects of the project. Write after the last check, by statements or unit_of_work.insert."
+    "A command that failed or changed nothing may have written through the session. Write only"
+    " after the last check, and avoid SQL text, session.connection() and ORM objects of your own."
 )
 _CHANGED_IN_ORM = (
-    "A command that failed or changed nothing had already changed an aggregate of the kind {},"
-    " which the ORM writes. Change it only after the last check."
+    "A command that failed or changed nothing has used a changed aggregate of the kind {}, which"
+    " the ORM writes. Change it only after the last check, and name it in `keys` or `others`."
 )
 _KEPT_OBJECT_MESSAGE = (
     "An ORM object was kept beyond its segment. Cache it by the unit of work, or in `session.info`."

@@ -66,15 +66,15 @@ class Statement(NamedTuple):
         target: The table that it writes, or None if it only reads.
         operations: The bits of each `Operation` on that table.
         classes: The classes whose objects a query returns.
-        assigned: All that may be the name of a column that it sets, in lower case. None unless it
-            is an UPDATE that does no more than that.
+        set_names: All that may be the name of a column that it sets, in lower case. Only an UPDATE
+            that does no more than that has them.
     """
 
     names: frozenset[Name]
     target: Name | None = None
     operations: int = 0
     classes: frozenset[type] = frozenset()
-    assigned: frozenset[str] | None = None
+    set_names: frozenset[str] | None = None
 
 
 _statements: WeakKeyDictionary[Compiled, Statement | None] = WeakKeyDictionary()
@@ -158,7 +158,7 @@ def _describe(compiled: Compiled) -> Statement | None:
     columns.update(each.name for each in statement.table.columns)
     target = name_of(statement.table, compiled.dialect)
     names = frozenset([target, *_find_names(sql, columns)])
-    return Statement(names, target, _operations(statement, sql), assigned=_find_assigned(sql))
+    return Statement(names, target, _operations(statement, sql), set_names=_find_set_names(sql))
 
 
 def _operations(statement: sa.UpdateBase, sql: str) -> int:
@@ -167,7 +167,7 @@ def _operations(statement: sa.UpdateBase, sql: str) -> int:
     return Operation.INSERT | Operation.UPDATE if "DO UPDATE" in sql else Operation.INSERT
 
 
-def _find_assigned(sql: str) -> frozenset[str] | None:
+def _find_set_names(sql: str) -> frozenset[str] | None:
     """Return the first name of each path: SET names bare columns, and WHERE their tables."""
     if not _UPDATE_PATTERN.match(sql):
         return None

@@ -63,9 +63,12 @@ class TableFacts:
         label: What the statement calls it.
         dialect_name: The kind of its database.
         aggregates: How aggregates are stored in it.
+        is_partitioned: Whether its rows are in partitions.
         code: Its triggers, rules, policies and functions.
         version_triggers: Its triggers that run only if an update does not raise the version.
         has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS`.
+        may_update_itself: Whether such a trigger cannot assign to its row, and so may set any
+            column by a further update.
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.
@@ -85,6 +88,7 @@ class TableFacts:
     code: list[Fact] = field(default_factory=list)
     version_triggers: list[Fact] = field(default_factory=list)
     has_harmless_trigger: bool = False
+    may_update_itself: bool = False
     references: list[Fact] = field(default_factory=list)
     referrers: list[Fact] = field(default_factory=list)
     unique: set[str] = field(default_factory=set)
@@ -271,6 +275,7 @@ class Catalogue:
                 table.is_ordinary = False
             case Kind.TRIGGER if fact.label in self._harmless_triggers:
                 table.has_harmless_trigger = True
+                table.may_update_itself |= not fact.operations & catalogue_queries.BEFORE_EACH_ROW
             case Kind.TRIGGER if frozenset(fact.columns) in versions:
                 table.version_triggers.append(fact)
             case Kind.TRIGGER | Kind.RULE | Kind.POLICY | Kind.FUNCTION:

@@ -13,12 +13,14 @@ _UPDATE = Operation.UPDATE
 _DELETE = Operation.DELETE
 _ANY_WRITE = _INSERT | _UPDATE | _DELETE
 _ANY_OPERATION = _ANY_WRITE | Operation.READ
+BEFORE_EACH_ROW = 2  # a further bit of a trigger that can assign to its row
 
 # PostgreSQL. Each look-up uses an index, and `OFFSET 0` keeps it so.
 
 _FIRST_USER_OID = 16384  # Lower ones are built in.
 _LANGUAGE_C = 13  # Only `internal` has a lower oid.
 _BEFORE_UPDATE_FOR_EACH_ROW = 19  # as `tgtype`
+_BEFORE_AND_ROW = 3  # its bits for these
 
 # `pg_get_triggerdef` and the like would wait for a locked table, so two conditions are recognised
 # by their stored trees. These have the oids of operators, which are the same on every server.
@@ -67,7 +69,9 @@ _RULES = f"""
 # An update can move a row to another partition, by a deletion and an insert, whichever columns it
 # names. The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
 _TRIGGERS = f"""
-    SELECT 'trigger', tgname::text, tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int,
+    SELECT 'trigger', tgname::text,
+        tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int
+            | {BEFORE_EACH_ROW} * (tgtype & {_BEFORE_AND_ROW} = {_BEFORE_AND_ROW})::int,
         CASE WHEN tgtype = {_BEFORE_UPDATE_FOR_EACH_ROW}
             THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
         END, CASE WHEN NOT relispartition THEN t.oid END, tgattr::int2[]
@@ -267,7 +271,9 @@ WITH objects AS MATERIALIZED (
             + {_UPDATE} * (definition GLOB '*UPDATEO[NF]*'),
     0), {_ANY_WRITE}), '[]', NULL, (
         SELECT iif(sum(length(c.name) + 1) + 1 = length(listed), json_group_array(c.name), '[]')
-        FROM pragma_table_xinfo(table_name) AS c WHERE instr(listed, ',' || upper(c.name) || ',')
+        FROM pragma_table_xinfo(table_name) AS c
+        WHERE instr(listed, ',' || upper(c.name) || ',')
+            AND instr(definition, 'UPDATEOF') < instr(definition, 'ON' || upper(table_name))
     ) FROM triggers
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables

@@ -136,9 +136,11 @@ def _may_cascade(statement: Statement, table: TableFacts) -> bool:
     """Tell whether a write may change or remove a value that a foreign key refers to."""
     if statement.operations == Operation.INSERT:
         return False
-    if statement.assigned is None or table.is_partitioned:  # A row may leave its partition.
+    if statement.set_names is None or table.may_update_itself:
         return True
-    changed = statement.assigned | table.generated
+    if table.is_partitioned:
+        return True  # A row that leaves its partition is deleted there.
+    changed = statement.set_names | table.generated
     return any(changed.intersection(key.columns) for key in table.referrers)
 
 

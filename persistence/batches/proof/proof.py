@@ -251,6 +251,8 @@ def _chooses_key(table: TableFacts, change: RowChange) -> bool:
 
 def _may_name(table: TableFacts, change: RowChange, columns: Collection[str]) -> bool:
     """Tell whether the statement for an aggregate's row may run a trigger UPDATE OF `columns`."""
+    if table.may_update_itself:
+        return True
     always_named = table.generated.union(*(part.owner | part.version for part in table.aggregates))
     return change.may_name(columns) or not always_named.isdisjoint(columns)
 

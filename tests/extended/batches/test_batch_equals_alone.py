@@ -190,6 +190,7 @@ def portable_dangers(new_id, cart_id):
         "key to an updated table": Danger(
             [insert(trail, amount=1), execute(MOVE_TRAIL)],
             [KEY_TO_AMOUNTS],
+            mappings=["foreign"],
             beside=[assign(seat=1), show("seat"), execute(NOTE_TRAIL)],
         ),
         "key between aggregates": Danger(

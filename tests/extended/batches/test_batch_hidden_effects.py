@@ -74,6 +74,7 @@ __all__ = ["sqlite_by_default"]
 SUBQUERY = CARTS_SUM.scalar_subquery()
 ENTRY = insert(ledger, amount=1)
 ENTRY_BY_STATEMENT = insert_by_statement(ledger, amount=1)
+AUDIT_SQL = "INSERT INTO trail VALUES (NEW.total)"
 FUNCTION = function("carts_sum()")
 KEY_TO_CARTS = redefine("ledger.id", "REFERENCES carts ON DELETE CASCADE")
 DELETE_RECEIPT = execute(receipts.delete().where(receipts.c.id == 1))
@@ -494,6 +495,30 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
             Program([cart()] * 3, [audit_of('seat, "total"')], "foreign"),
             [1, 2, 3],
         ),
+        "a trigger of a column that a harmless trigger updates": (
+            Program(
+                [cart()] * 3,
+                [
+                    audit_of("seat"),
+                    trigger(
+                        "AFTER UPDATE OF total ON carts",
+                        "UPDATE carts SET seat = 1 WHERE id = 1",
+                        "t",
+                    ),
+                ],
+                "foreign",
+                harmless_triggers=("t",),
+            ),
+            [1, 2, 3],
+        ),
+        "a trigger whose comment names a column": (
+            Program(
+                [cart()] * 3,
+                [trigger("AFTER UPDATE ON carts", f"/* update of seat on carts */ {AUDIT_SQL}")],
+                "foreign",
+            ),
+            [1, 2, 3],
+        ),
         "a trigger of removals": (
             Program(
                 [cart(), cart(remove()), cart()],
@@ -578,11 +603,12 @@ KEY_TO_ROWID = "DROP TABLE trail; CREATE TABLE trail (amount integer PRIMARY KEY
 MOVE_ROWID = sa.table("trail", sa.column("rowid")).update().values(rowid=11)
 
 
-def check_cascade(database, schema, update, seat, later_seat):
-    earlier = [kiosk(insert(trail, amount=1)), cart(assign(seat=seat))]
-    program = Program(
-        [cart(), kiosk(execute(update)), cart(show("seat"))], [schema], earlier=earlier
-    )
+def check_cascade(database, schema, update, seat, later_seat, amounts=(1,)):
+    rows = [insert(trail, amount=amount) for amount in amounts]
+    batch = [cart(), kiosk(execute(update)), cart(show("seat"))]
+    earlier = [kiosk(*rows), cart(assign(seat=seat))]
+    # The update of a foreign row leaves the seat out, so the database would not refuse an old one.
+    program = Program(batch, schema, "foreign", earlier=earlier, harmless_triggers=("harmless",))
     check(database, program, [OK, OK, OK, OK, [later_seat]])
 
 
@@ -592,11 +618,11 @@ def check_cascade(database, schema, update, seat, later_seat):
     postgresql={"a partition": (KEY_TO_PARTITION, 1, "None")},
 )
 def test_an_update_cascades_to_an_aggregate_that_refers_to(database, schema, seat, later_seat):
-    check_cascade(database, schema, MOVE_TRAIL, seat, later_seat)
+    check_cascade(database, [schema], MOVE_TRAIL, seat, later_seat)
 
 
 def test_an_update_of_the_rowid_cascades_to_an_aggregate(sqlite):
-    check_cascade(sqlite, KEY_TO_ROWID, MOVE_ROWID, 1, "11")
+    check_cascade(sqlite, [KEY_TO_ROWID], MOVE_ROWID, 1, "11")
 
 
 def test_an_update_that_replaces_a_row_cascades_to_an_aggregate(sqlite):
@@ -604,10 +630,13 @@ def test_an_update_that_replaces_a_row_cascades_to_an_aggregate(sqlite):
         "DROP TABLE trail; CREATE TABLE trail (amount integer UNIQUE, note integer UNIQUE); "
         + redefine("carts.seat", "REFERENCES trail (amount) ON DELETE SET NULL")
     )
-    earlier = [kiosk(insert(trail, amount=1), insert(trail, amount=2)), cart(assign(seat=1))]
-    replace = execute(NOTE_TRAIL.prefix_with("OR REPLACE"))
-    program = Program([cart(), kiosk(replace), cart(show("seat"))], [schema], earlier=earlier)
-    check(sqlite, program, [OK, OK, OK, OK, ["None"]])
+    check_cascade(sqlite, [schema], NOTE_TRAIL.prefix_with("OR REPLACE"), 1, "None", amounts=(1, 2))
+
+
+@on_both
+def test_an_update_by_a_harmless_trigger_cascades_to_an_aggregate(database):
+    moves = trigger("AFTER UPDATE OF note ON trail", "UPDATE trail SET amount = 11", "harmless")
+    check_cascade(database, [KEY_TO_AMOUNTS, moves], NOTE_TRAIL, 1, "11")
 
 
 @on_both

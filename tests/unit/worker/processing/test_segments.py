@@ -161,6 +161,16 @@ def set_and_reset(scope):
                 schema=[VERSION_TRIGGER.format("NEW.version <= OLD.version")], mapping="foreign"
             ),
         ),
+        "a trigger of other columns beside one that assigns to its row": (
+            thrice(
+                schema=[
+                    audit_of("seat"),
+                    trigger("BEFORE UPDATE ON carts", "NEW.at := now()", "t"),
+                ],
+                mapping="foreign",
+                harmless_triggers=("t",),
+            ),
+        ),
         "a disabled trigger": (
             thrice(schema=[CARTS_ARE_AUDITED, "ALTER TABLE carts DISABLE TRIGGER USER"]),
         ),
@@ -242,8 +252,8 @@ def test_the_log_says_once_why_a_type_runs_alone(database):
 @pytest.mark.parametrize(
     ("steps", "mapping", "reason"),
     [
-        ([], "default", "changed an aggregate of the kind cart"),
-        ([execute(RAISE_AMOUNTS)], "plain", "has written by the session"),
+        ([], "default", "a changed aggregate of the kind cart"),
+        ([execute(RAISE_AMOUNTS)], "plain", "written through the session"),
     ],
 )
 def test_the_log_says_once_why_commands_get_savepoints(sqlite, monkeypatch, steps, mapping, reason):
