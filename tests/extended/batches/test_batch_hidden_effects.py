@@ -569,9 +569,9 @@ def test_a_save_without_an_event_runs_the_trigger_of_the_version(database):
 
 @on_both
 def test_a_new_row_that_was_written_early_does_not_run_the_trigger_of_a_column(database):
-    batch = [cart(id=3, listener=[ENTRY, ask(LEDGER_SUM)])] * 3
+    batch = [cart(id=3), cart(id=3, listener=[ENTRY, ask(LEDGER_SUM)])]
     program = Program(batch, [audit_of("seat")], "foreign")
-    check(database, program, [[1], [2], [3]], {"trail.amount": []})
+    check(database, program, [OK, [1]], {"trail.amount": []})
 
 
 def test_a_row_that_moves_to_another_partition_runs_the_trigger_of_any_column(postgresql):

@@ -44,6 +44,7 @@ def test_a_change_in_place_after_an_earlier_one_needs_a_savepoint(runner):
             cart = carts.get(1)
             cart.dto.tags.append("kept")
             carts.save(cart, [])
+            unit.session.flush()
 
         with pytest.raises(LightSavepointsRequired), unit.command():
             change_and_fail(carts.get(1))
