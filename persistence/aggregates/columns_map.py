@@ -99,13 +99,19 @@ class ColumnsMap(IdentityMap[D]):
     def changes(self, entry: TrackedAggregate[D]) -> list[RowChange]:
         old = entry.old_values
         new = vars(entry.latest_dto)
-        if entry.removed is None:
-            operation = Operation.UPDATE if old else Operation.INSERT
+        if entry.removed is None and old:
             named = _NO_COLUMNS if self._is_foreign else None
-            return [RowChange(self._table, operation, self._fields.by_column, old, new, named)]
-        operations = [Operation.DELETE]
-        if entry.dto is not None or not old:  # The command has also created it.
-            operations += [Operation.INSERT, Operation.UPDATE]
+            return [
+                RowChange(self._table, Operation.UPDATE, self._fields.by_column, old, new, named)
+            ]
+        if entry.removed is None:
+            operations = [Operation.INSERT]
+            if entry.stored is not None and entry.is_changed:  # It is saved after an early write.
+                operations.append(Operation.UPDATE)
+        else:
+            operations = [Operation.DELETE]
+            if entry.dto is not None or not old:  # The command has also created it.
+                operations += [Operation.INSERT, Operation.UPDATE]
         return [
             RowChange(self._table, each, self._fields.by_column, old, new) for each in operations
         ]

@@ -191,6 +191,9 @@ KIOSKS = {"parcels": _with_parcels(_own_table("kiosks"))}  # beside these carts,
 CARTS = {
     "plain": Mapping(_dto(), _own_table("carts")),
     "foreign": Mapping(_dto(), _table("carts", MetaData())),
+    "foreign without JSON": Mapping(
+        _dto(), _table("carts", MetaData(), tags=ValueObject(list[str]))
+    ),
     "in kiosks": Mapping(_dto(), _own_table("kiosks")),
     "lines": _with_lines(_own_table("carts"), is_ordered=False),
     "foreign lines": _with_lines(_table("carts", MetaData()), is_ordered=False),

@@ -41,9 +41,10 @@ def redefine(name, constraint, type="integer"):
     return f"{alter} DROP COLUMN {column}; {alter} ADD COLUMN {column} {type} {constraint}"
 
 
-def audit_of(columns, table="carts"):
+def audit_of(columns):
     """Return a trigger that runs only if an update names one of some columns."""
-    return trigger(f"AFTER UPDATE OF {columns} ON {table}", "INSERT INTO trail VALUES (NEW.total)")
+    audit = "INSERT INTO trail VALUES (NEW.total)"
+    return trigger(f"AFTER UPDATE OF {columns} ON carts", audit, "audits_columns")
 
 
 VIEW_OF_CARTS = "CREATE VIEW totals AS SELECT total AS amount FROM carts"

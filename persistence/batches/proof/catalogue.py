@@ -67,8 +67,8 @@ class TableFacts:
         code: Its triggers, rules, policies and functions.
         version_triggers: Its triggers that run only if an update does not raise the version.
         has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS`.
-        may_update_itself: Whether such a trigger cannot assign to its row, and so may set any
-            column by a further update.
+        may_update_itself: Whether such a trigger can change its row only by a further update,
+            which may name any column.
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.

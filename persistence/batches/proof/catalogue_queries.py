@@ -229,7 +229,7 @@ FROM facts
 """
 
 # SQLite has some facts only in the text of a definition. Those count for all columns, and so
-# does a trigger's UPDATE OF, unless it lists nothing but plain names of columns.
+# does a trigger's UPDATE OF, unless those words occur once, and only plain names of columns follow.
 SQLITE = f"""
 WITH objects AS MATERIALIZED (
     SELECT type, name, lower(tbl_name) AS table_name,
@@ -273,7 +273,7 @@ WITH objects AS MATERIALIZED (
         SELECT iif(sum(length(c.name) + 1) + 1 = length(listed), json_group_array(c.name), '[]')
         FROM pragma_table_xinfo(table_name) AS c
         WHERE instr(listed, ',' || upper(c.name) || ',')
-            AND instr(definition, 'UPDATEOF') < instr(definition, 'ON' || upper(table_name))
+            AND definition NOT GLOB '*UPDATEO[NF]*UPDATEO[NF]*'
     ) FROM triggers
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables

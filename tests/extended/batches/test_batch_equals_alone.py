@@ -17,7 +17,7 @@ from random import Random
 from types import SimpleNamespace
 
 import pytest
-from sqlalchemy import exists, func, select, text
+from sqlalchemy import Column, Integer, MetaData, Table, exists, func, select, text
 
 from tests.support.program_model import (
     CARTS,
@@ -29,7 +29,6 @@ from tests.support.program_model import (
     carts,
     ledger,
     receipts,
-    trail,
     visits,
 )
 from tests.support.program_steps import (
@@ -40,11 +39,8 @@ from tests.support.program_steps import (
     DOUBLE,
     DOUBLE_SQL,
     IN_TOKYO,
-    KEY_TO_AMOUNTS,
     LEDGER_IS_AUDITED,
-    MOVE_TRAIL,
     NAIVE_NOON,
-    NOTE_TRAIL,
     POLICY,
     RAISE_AMOUNTS,
     SUM_SQL,
@@ -126,6 +122,7 @@ def adding(cls, **values):
     return [way(cls, **values) for way in (insert, insert_by_statement, add)]
 
 
+codes = Table("codes", MetaData(), Column("code", Integer), Column("note", Integer))
 ENTRY = [way(ledger, amount=1) for way in (insert, insert_by_statement)]
 SEATS = [assign(seat=seat) for seat in (1, 1, 3, None)]
 LINES = [add_line("tea"), add_line("cake"), add_line("bun"), drop_line("tea")]
@@ -162,9 +159,9 @@ def portable_dangers(new_id, cart_id):
         ),
         "trigger of updates": Danger([ask_sum("trail.amount")], [CARTS_ARE_AUDITED]),
         "trigger of a column": Danger(
-            SEATS,
-            [audit_of("at, seat")],
-            mappings=["foreign", "foreign", "foreign lines", "plain", "default"],
+            [assign(price=Decimal(price)) for price in (1, 1, 2)],
+            [audit_of("at, price")],
+            mappings=["foreign", "foreign without JSON", "foreign lines", "plain", "default"],
             beside=[ask_sum("trail.amount")],
         ),
         "trigger of a filled column": Danger(
@@ -188,10 +185,13 @@ def portable_dangers(new_id, cart_id):
             beside=[*SEATS, show("seat")],
         ),
         "key to an updated table": Danger(
-            [insert(trail, amount=1), execute(MOVE_TRAIL)],
-            [KEY_TO_AMOUNTS],
+            [insert(codes, code=1), execute(codes.update().values(code=codes.c.code + 10))],
+            [
+                "CREATE TABLE codes (code integer UNIQUE, note integer)",
+                redefine("carts.seat", "REFERENCES codes (code) ON UPDATE CASCADE"),
+            ],
             mappings=["foreign"],
-            beside=[assign(seat=1), show("seat"), execute(NOTE_TRAIL)],
+            beside=[assign(seat=1), show("seat"), execute(codes.update().values(note=1))],
         ),
         "key between aggregates": Danger(
             [*SEATS, remove()], [redefine("kiosks.seat", "REFERENCES carts")]

@@ -514,7 +514,7 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
         "a trigger whose comment names a column": (
             Program(
                 [cart()] * 3,
-                [trigger("AFTER UPDATE ON carts", f"/* update of seat on carts */ {AUDIT_SQL}")],
+                [trigger('AFTER UPDATE ON "carts"', f"/* update of seat on carts */ {AUDIT_SQL}")],
                 "foreign",
             ),
             [1, 2, 3],
@@ -570,8 +570,19 @@ def test_a_save_without_an_event_runs_the_trigger_of_the_version(database):
 @on_both
 def test_a_new_row_that_was_written_early_does_not_run_the_trigger_of_a_column(database):
     batch = [cart(id=3), cart(id=3, listener=[ENTRY, ask(LEDGER_SUM)])]
-    program = Program(batch, [audit_of("seat")], "foreign")
+    program = Program(batch, [audit_of("seat")], "foreign without JSON")
     check(database, program, [OK, [1]], {"trail.amount": []})
+
+
+@on_both
+def test_the_update_of_a_new_row_that_was_written_early_sees_earlier_commands(database):
+    def save_again(scope):
+        repository = scope.runner.cart_entry.repository(scope.unit)
+        repository.save(repository.get(3), [])
+
+    audit = trigger("AFTER UPDATE ON carts", "INSERT INTO trail SELECT sum(total) FROM kiosks")
+    batch = [kiosk(), cart(id=3, listener=[ENTRY, ask(LEDGER_SUM), save_again]), kiosk()]
+    check(database, Program(batch, [audit]), [OK, [1], OK], {"trail.amount": [1]})
 
 
 def test_a_row_that_moves_to_another_partition_runs_the_trigger_of_any_column(postgresql):
