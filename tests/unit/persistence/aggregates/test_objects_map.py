@@ -26,7 +26,7 @@ from domain.messages import Event
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
-from persistence.engine.errors import MappingError, SavepointsRequired
+from persistence.engine.errors import MappingError
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
@@ -268,18 +268,12 @@ def test_a_column_that_is_filled_in_is_filled_in(database, tables):
     assert (row["text"], row["number"], row["state"]) == ("empty", 42, "changed")
 
 
-def test_a_change_within_a_value_is_not_undone_by_memory(database, tables):
+@pytest.mark.parametrize("has_savepoints", [False, True])
+def test_a_change_within_a_value_is_undone(database, tables, has_savepoints):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
     with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        boxes = repository(unit, BoxDTO)
-        with pytest.raises(SavepointsRequired), unit.command():
-            fail(boxes.get(box.id).dto.sides.append, 2)
-
-
-def test_a_change_within_a_value_is_undone_by_the_savepoint(database, tables):
-    store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.use_savepoints()
+        if has_savepoints:
+            unit.use_savepoints()
         boxes = repository(unit, BoxDTO)
         with suppress(Bug), unit.command():
             boxes.get(box.id).dto.sides.append(2)
