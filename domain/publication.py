@@ -133,7 +133,7 @@ def _checked_body(body: object) -> Any:
         raise ValueError(
             f"The `body` of a publication is no JSON: {error}. Convert that value, or pass bytes."
         ) from None
-    encode_body(copy)  # refuses what cannot be sent
+    encode_body(copy)  # raises for a body that cannot be sent
     return copy
 
 

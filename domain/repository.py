@@ -92,6 +92,7 @@ class Repository(ABC, Generic[A]):
         Raises:
             NotImplementedError: This repository cannot store publications.
         """
+        # Not abstract: a project's own repository needs this method only if its handlers publish.
         raise NotImplementedError(f"{type(self).__name__} does not implement `add_publications`.")
 
     def now(self) -> datetime:

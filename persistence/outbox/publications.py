@@ -43,7 +43,7 @@ class EncodedPublication(NamedTuple):
 
     @property
     def message_id(self) -> str:
-        """The id as text, whatever another program may have written into the row."""
+        """The message's id as text, also if another program has damaged the row's properties."""
         properties: object = self.properties
         return str(properties.get("message_id")) if isinstance(properties, dict) else ""
 

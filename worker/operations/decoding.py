@@ -118,7 +118,7 @@ def _read_for_replay(
             " under another command_id."
         )
     if PUBLICATION_PROPERTY in letter.properties:
-        publication_in(component, letter)  # so that a dry run refuses what a replay does
+        publication_in(component, letter)  # A dry run must raise the errors of a replay.
     if is_outgoing(letter.properties):
         return None
     decoded = read(component, StoredCommand(letter.body, letter.properties))

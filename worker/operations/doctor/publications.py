@@ -56,7 +56,7 @@ def check_publication_exchanges(broker: Broker, names: Sequence[str]) -> Finding
 def check_publications(
     database: Database, component_name: str, listed: Collection[str]
 ) -> FindingIterator:
-    """Report each exchange whose publications are stuck or late, even if it is not listed."""
+    """Report stuck or late publications, also for exchanges outside PUBLICATION_EXCHANGES."""
     oldest = read_oldest_publications(database, component_name)
     problems = [finding for each in oldest if (finding := _judge(each, listed))]
     yield from problems

@@ -156,7 +156,7 @@ class PublisherHarness:
             source, POLICIES[kind], component.settings, Tracing(), self.metrics
         )
         monkeypatch.setattr(outbox_source, "give_up_message", give_up)  # no database here
-        self.publisher.begin_term(self.main, self.session)  # type: ignore[arg-type]
+        self.publisher.begin_term(self.main, self.session)
 
     def _open(self, *arguments: Any, **options: Any) -> FakeBroker:
         self.brokers.append(FakeBroker())
@@ -173,19 +173,19 @@ class PublisherHarness:
 
     def turn(self) -> None:
         for _ in range(3):  # a connection, a channel, a batch
-            self.publisher.take_turn(self.session)  # type: ignore[arg-type]
+            self.publisher.take_turn(self.session)
 
     def send(self, **fate: int) -> None:
         """Send a batch, and have the broker answer."""
         self.turn()
         FakeChannel.latest.answer(**fate)
-        self.publisher.settle_if_answered(self.session)  # type: ignore[arg-type]
+        self.publisher.settle_if_answered(self.session)
 
     def end(self, code: int | None) -> None:
         """Send a batch, for which the broker closes the channel."""
         self.turn()
         FakeChannel.latest.error = BrokerUnavailable("the channel is closed", code)
-        self.publisher.settle_if_answered(self.session)  # type: ignore[arg-type]
+        self.publisher.settle_if_answered(self.session)
 
     @property
     def pause(self) -> float:
