@@ -219,7 +219,9 @@ class Catalogue:
         sql = (
             catalogue_queries.POSTGRESQL if transaction.is_postgresql else catalogue_queries.SQLITE
         )
-        values = {"names": json.dumps(names + other_names), "count": len(names)}
+        of_aggregates = {name for name, _ in self._parts}
+        items = [(*name, name in of_aggregates) for name in names + other_names]
+        values = {"names": json.dumps(items), "count": len(names)}
         try:
             with errors.translate_driver_errors():
                 rows = transaction.connection.exec_driver_sql(

@@ -1,7 +1,8 @@
 """The queries that read facts about names from the catalogues of PostgreSQL and SQLite.
 
-Each takes a JSON array of `[schema, name]`, and returns one JSON array of facts. A fact is the
-position of its name, its `Kind`, and the fields of `Fact`, as `catalogue.py` defines them.
+Each takes a JSON array of `[schema, name, has_aggregates]`, and returns one JSON array of facts. A
+fact is the position of its name, its `Kind`, and the fields of `Fact`, as `catalogue.py` defines
+them.
 
 The first `count` names get all their facts. Of the others, only the full names are needed.
 """
@@ -21,6 +22,7 @@ _FIRST_USER_OID = 16384  # Lower ones are built in.
 _LANGUAGE_C = 13  # Only `internal` has a lower oid.
 _BEFORE_UPDATE_FOR_EACH_ROW = 19  # as `tgtype`
 _BEFORE_AND_ROW = 3  # its bits for these
+_ROW = 1
 
 # `pg_get_triggerdef` and the like would wait for a locked table, so two conditions are recognised
 # by their stored trees. These have the oids of operators, which are the same on every server.
@@ -67,16 +69,20 @@ _RULES = f"""
     FROM pg_rewrite WHERE relhasrules AND ev_class = t.oid AND ev_enabled IN ('O', 'A')
 """
 # An update can move a row to another partition, by a deletion and an insert, whichever columns it
-# names. The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
+# names. A partition can enable an inherited trigger by itself.
+# The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
 _TRIGGERS = f"""
     SELECT 'trigger', tgname::text,
-        tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int
+        tgtype & {_ANY_WRITE} | {_UPDATE} * is_of_partitions::int
             | {BEFORE_EACH_ROW} * (tgtype & {_BEFORE_AND_ROW} = {_BEFORE_AND_ROW})::int,
         CASE WHEN tgtype = {_BEFORE_UPDATE_FOR_EACH_ROW}
             THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
-        END, CASE WHEN NOT relispartition THEN t.oid END, tgattr::int2[]
-    FROM pg_trigger
-    WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal AND tgenabled IN ('O', 'A')
+        END, CASE WHEN NOT is_of_partitions THEN t.oid END, tgattr::int2[]
+    FROM pg_trigger, LATERAL (
+        SELECT relispartition OR relkind = 'p' AND tgtype & {_ROW} > 0
+    ) AS traits (is_of_partitions)
+    WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal
+        AND (tgenabled IN ('O', 'A') OR is_of_partitions AND relkind = 'p')
 """
 # The project's functions that defaults, checks and domains call.
 _FUNCTIONS = f"""
@@ -120,12 +126,15 @@ _CHECKS_AND_FOREIGN_KEYS = f"""
             WHEN conbin::text ~ '{_IS_POSITIVE}' THEN 'positive'
             ELSE 'checked'
         END, '', 0, conkey, nullif(confrelid, 0), confkey
-    FROM pg_constraint WHERE conrelid = t.oid AND contype IN ('c', 'f')
+    FROM pg_constraint WHERE conrelid = t.oid AND contype IN ('c', 'f') AND conparentid = 0
 """
+# No index has `confrelid`. The triggers of a key lead to it, but a partitioned table may have none.
 _REFERRERS = """
     SELECT 'referred', '', 0, confkey, conrelid, conkey
     FROM pg_constraint WHERE relhastriggers AND confrelid = t.oid
         AND oid = ANY(ARRAY(SELECT tgconstraint FROM pg_trigger WHERE tgrelid = t.oid))
+    UNION ALL SELECT 'referred', '', 0, confkey, conrelid, conkey
+    FROM pg_constraint WHERE relkind = 'p' AND confrelid = t.oid AND conparentid = 0
 """
 _PARTITION_KEY = """
     SELECT 'partition key', '', 0, partattrs::int2[], NULL, NULL
@@ -167,6 +176,38 @@ _FACTS_OF_TABLE = "UNION ALL".join(
         _COLUMN_TRAITS,
     ]
 )
+# A table may have thousands of partitions. This selects those of `root` that can add a fact, since
+# they have something that is not inherited. Defaults, rules and policies apply only to a statement
+# that names the partition. Indexes, columns and partition keys matter only for aggregates.
+_SPECIAL_PARTITIONS = """
+    WITH RECURSIVE tree AS (
+        SELECT oid, relkind, relchecks, true AS is_ordinary, false AS has_own_check
+        FROM pg_class WHERE oid = root AND relhassubclass
+        UNION ALL SELECT child.* FROM tree AS parent, LATERAL (
+            SELECT oid, relkind, relchecks, relispartition AND relkind <> 'f',
+                relchecks > parent.relchecks
+            FROM pg_class WHERE (parent.relkind = 'p' OR parent.oid = root)
+                AND oid = ANY(ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = parent.oid))
+            OFFSET 0
+        ) AS child
+    )
+    SELECT special.* FROM (SELECT array_agg(oid) FROM tree HAVING count(*) > 1) AS every (ids),
+    LATERAL (
+        SELECT min(oid) FROM tree WHERE NOT is_ordinary
+        UNION ALL SELECT oid FROM tree WHERE has_own_check OR has_aggregates AND relkind = 'p'
+        UNION ALL SELECT tgrelid FROM pg_trigger
+        WHERE tgrelid = ANY(ids) AND tgparentid = 0 AND NOT tgisinternal
+        UNION ALL (
+            SELECT unnest(ARRAY[conrelid, confrelid]) FROM pg_constraint
+            WHERE conparentid = 0 AND contype = 'f' INTERSECT SELECT unnest(ids)
+        )
+        UNION ALL SELECT indrelid FROM pg_index WHERE has_aggregates AND indrelid = ANY(ids)
+            AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = indexrelid OFFSET 0)
+        UNION ALL SELECT min(attrelid) FROM pg_attribute
+        WHERE has_aggregates AND attrelid = ANY(ids) AND attnum > 0
+        GROUP BY attname, attnotnull, attgenerated
+    ) AS special
+"""
 # A name that is no table may be a project's function or operator. Even `table.name` may be one: it
 # calls a function that takes the table's row.
 _CALLED_NAMES = f"""
@@ -182,11 +223,12 @@ _CALLED_NAMES = f"""
     )
 """
 POSTGRESQL = f"""
-WITH RECURSIVE names AS (
-    SELECT position - 1 AS position, (pair ->> 0)::name AS schema, (pair ->> 1)::name AS name
-    FROM json_array_elements(%(names)s::json) WITH ORDINALITY AS given (pair, position)
+WITH names AS (
+    SELECT position - 1 AS position, (item ->> 0)::name AS schema, (item ->> 1)::name AS name,
+        (item ->> 2)::boolean AS has_aggregates
+    FROM json_array_elements(%(names)s::json) WITH ORDINALITY AS given (item, position)
 ), found AS (
-    SELECT position, relation.* FROM names, LATERAL (
+    SELECT position, has_aggregates, relation.* FROM names, LATERAL (
         SELECT c.oid
         FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = relnamespace
         WHERE relname = name AND relkind NOT IN ('i', 'I', 'c')
@@ -194,11 +236,9 @@ WITH RECURSIVE names AS (
         OFFSET 0
     ) AS relation
 ), with_partitions AS (
-    SELECT position, coalesce(pg_partition_root(oid)::oid, oid) AS oid FROM found
+    SELECT position, examined.* FROM found, coalesce(pg_partition_root(oid)::oid, oid) AS root,
+    LATERAL (SELECT found.oid UNION SELECT root UNION ({_SPECIAL_PARTITIONS})) AS examined (oid)
     WHERE position < %(count)s
-    UNION ALL
-    SELECT position, unnest(ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = parent.oid))
-    FROM with_partitions AS parent
 ), facts AS (
     SELECT position, t.oid AS table_id, fact.*
     FROM with_partitions,

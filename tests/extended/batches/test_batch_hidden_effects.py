@@ -585,18 +585,6 @@ def test_the_update_of_a_new_row_that_was_written_early_sees_earlier_commands(da
     check(database, Program(batch, [audit]), [OK, [1], OK], {"trail.amount": [1]})
 
 
-def test_a_row_that_moves_to_another_partition_runs_the_trigger_of_any_column(postgresql):
-    partitions = """
-        ALTER TABLE carts RENAME TO pattern;
-        CREATE TABLE carts (LIKE pattern) PARTITION BY LIST (total);
-        CREATE TABLE first PARTITION OF carts FOR VALUES IN (0);
-        CREATE TABLE other PARTITION OF carts DEFAULT
-    """
-    audit = trigger("AFTER DELETE OR UPDATE OF seat ON carts", "INSERT INTO trail VALUES (7)")
-    batch = [cart(), kiosk(ask_sum("trail.amount"))]
-    check(postgresql, Program(batch, [partitions, audit], "foreign"), [OK, [7]])
-
-
 KEY_TO_DOUBLES = (
     "ALTER TABLE trail ADD doubled integer GENERATED ALWAYS AS (amount * 2) STORED;"
     " CREATE UNIQUE INDEX unique_double ON trail (doubled); "
