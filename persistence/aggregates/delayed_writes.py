@@ -6,7 +6,7 @@ Two kinds wait for the end of their segment, and are written after the aggregate
 - The changes of the project's own ORM objects. The session has no autoflush.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import ExitStack, contextmanager
 from contextvars import copy_context
 from typing import Any, NamedTuple
@@ -53,7 +53,8 @@ class DelayedWrites:
         self._savepoints: list[_Savepoint] = []  # of the running command, the newest last
         self._writes_rows_singly = False
         self._is_command_written = False  # in part
-        self._variables = copy_context()  # before the running command
+        # Those before the running command. The defaults of earlier commands' rows may read them.
+        self._variables = copy_context()
 
     @property
     def is_undoable(self) -> bool:
@@ -70,6 +71,13 @@ class DelayedWrites:
     def has_changed_stored_object(self) -> bool:
         """Whether a flush may update or delete the row of one of the project's objects."""
         return self.has_had_objects and (self._has_updated or bool(self._session.deleted))
+
+    @property
+    def writes_earlier_commands_only(self) -> bool:
+        """Whether a flush is ours, and writes nothing but the aggregates of earlier commands."""
+        if not self.is_writing or self._is_writing_aggregates or self.has_had_objects:
+            return False
+        return not any(each.has_unflushed_command for each in self._identity_maps)
 
     @property
     def _has_new_or_deleted(self) -> bool:
@@ -160,21 +168,23 @@ class DelayedWrites:
             self._write_new_aggregates(of_command=False)
             if self.rows.has_earlier_rows and self._has_new_or_deleted:
                 self._session.flush()
-            # A column's default must not read a variable that the running command has set.
             self._variables.run(self.rows.write_earlier)
 
-    @contextmanager
-    def flushing(self) -> Iterator[None]:
-        """Enclose a flush, which takes along the changes of all aggregates that the ORM has."""
+    def flush(self, flush: Callable[[], None]) -> None:
+        """Run a flush, which takes along the changes of all aggregates that the ORM has."""
         self.write_rows()
-        self._is_command_written |= self.is_writing
+        is_for_earlier_commands = self.writes_earlier_commands_only
+        self._is_command_written |= self.is_writing and not is_for_earlier_commands
         with ExitStack() as stack:
             for identity_map in self._identity_maps:
-                if self._is_writing_aggregates:
+                if self._is_writing_aggregates or is_for_earlier_commands:
                     stack.enter_context(identity_map.updating())
                 else:
                     stack.enter_context(identity_map.flushing())
-            yield
+            if is_for_earlier_commands:
+                self._variables.run(flush)
+            else:
+                flush()
 
     @contextmanager
     def writing_aggregates(self) -> Iterator[None]:
@@ -220,4 +230,5 @@ class DelayedWrites:
 
     def _write_new_aggregates(self, *, of_command: bool) -> None:
         for identity_map in self._identity_maps:
-            self._is_command_written |= identity_map.write_new(of_command=of_command)
+            if identity_map.write_new(of_command=of_command):
+                self._is_command_written = True

@@ -252,12 +252,17 @@ class IdentityMap(ABC, Generic[D]):
         """Return the aggregates that the current command has found in memory."""
         return {entry.key for entry in self.touched} - self._locked_by_command.keys()
 
+    @property
+    def has_unflushed_command(self) -> bool:
+        """Whether a flush of the session would write what the current command has done."""
+        return False
+
     def flushing(self) -> AbstractContextManager[None]:
         """Enclose a flush of the session in the middle of a command."""
         return nullcontext()
 
     def updating(self) -> AbstractContextManager[None]:
-        """Enclose a flush in the write of the aggregates, whichever kind has caused it."""
+        """Enclose a flush that writes saved aggregates for good, whichever kind has caused it."""
         return nullcontext()
 
     def stray_attributes(self) -> list[StrayAttribute]:

@@ -123,6 +123,14 @@ class ObjectsMap(IdentityMap[D]):
     def preloaded_ids(self) -> set[AggregateId]:
         return self._tracked.keys() - self._locked_by_command.keys()  # The session has them all.
 
+    @property
+    def has_unflushed_command(self) -> bool:
+        for entry in self.touched:
+            dto = entry.dto if entry.stored is None else entry.stored
+            if dto is not None and dto in self._session and _is_modified(dto):
+                return True
+        return False
+
     @contextmanager
     def flushing(self) -> Iterator[None]:
         """Let the flush write whole rows, since the project may have them loaded again after it."""

@@ -42,6 +42,7 @@ class SessionUse:
         has_unknown_sql: It has run text or an unknown function.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
+        is_flushed_early: Its SQL has needed a flush, which has written its own aggregate.
         has_run_commit: It has run the text COMMIT.
     """
 
@@ -52,6 +53,7 @@ class SessionUse:
     has_unknown_sql: bool = False
     has_failed: bool = False
     uses_objects: bool = False
+    is_flushed_early: bool = False
     has_run_commit: bool = False
 
 
@@ -173,7 +175,8 @@ class UnitOfWorkSession(Session):
         return super().connection(*arguments, **options)
 
     def add(self, instance: object, *arguments: Any, **options: Any) -> None:
-        self.use.uses_objects |= type(instance) in self.aggregate_classes
+        if not self.delayed.is_writing:
+            self.use.uses_objects |= type(instance) in self.aggregate_classes
         self.delayed.write_rows()  # The object may refer to one of them.
         super().add(instance, *arguments, **options)
 
@@ -187,12 +190,14 @@ class UnitOfWorkSession(Session):
         return super().merge(*arguments, **options)
 
     def flush(self, *arguments: Any, **options: Any) -> None:
-        self.use.uses_objects = True
+        if not self.delayed.writes_earlier_commands_only:
+            self.use.uses_objects = True
+            if self.delayed.is_writing and not self.delayed.has_had_objects:
+                self.use.is_flushed_early = True
         if self._has_changed_objects():
             self.use.writes.note_change()
         try:
-            with self.delayed.flushing():
-                super().flush(*arguments, **options)
+            self.delayed.flush(partial(super().flush, *arguments, **options))
         except StatementError as error:
             mappers: list[Any] = [inspect(each) for each in self.aggregate_classes]
             tables = {table for mapper in mappers for table in mapper.tables}

@@ -92,6 +92,10 @@ OBJECTS = Doubt(
     "select columns, and write by statements or by unit_of_work.insert, which stores None as NULL"
     " and calls no default_factory",
 )
+EARLY_FLUSH = Doubt(
+    "its SQL needs a new aggregate that the ORM writes, and that flush takes along its own changes",
+    "run statements before you change or save an aggregate, and add rows by unit_of_work.insert",
+)
 KEPT_AGGREGATE = Doubt(
     "it saves an aggregate of the kind {} that it has not loaded", "get it from the repository"
 )

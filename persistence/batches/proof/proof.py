@@ -210,6 +210,8 @@ class Proof:
         for variable in context_variables.changed_since(command.variables):
             yield doubts.CONTEXT_VARIABLE.about(variable.name)
         # It uses no ORM object of its own, except to add a plain new one.
+        if command.use.is_flushed_early:
+            yield doubts.EARLY_FLUSH
         if command.session:
             if command.use.uses_objects or command.session.delayed.has_changed_stored_object:
                 yield doubts.OBJECTS

@@ -227,6 +227,11 @@ def portable_dangers(new_id, cart_id):
             [show("lines"), drop_first_line()], mappings=["ordered lines"], beside=LINES
         ),
         "two kinds in the ORM": Danger([add_parcel(new_id)], mappings=["parcels"]),
+        "new aggregate in the ORM": Danger(
+            [ask(LEDGER_SUM), execute(RAISE_AMOUNTS), set_clerk(new_id)],
+            mappings=["onupdate", "clerk", "foreign lines", "parcels"],
+            beside=[insert(ledger, amount=1)],
+        ),
         "reused key": Danger([drop_parcel(7)], mappings=["parcels"], beside=[add_parcel(7)]),
         "other parent": Danger([take_parcels_of_cart(cart_id)], mappings=["parcels"]),
         "other type of a text": Danger(

@@ -4,12 +4,14 @@ from contextvars import ContextVar
 from decimal import Decimal, getcontext, localcontext
 
 import pytest
+from sqlalchemy.orm import registry
 
 from tests.support.databases import on_both, sqlite_by_default
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
     CLERK,
+    LEDGER_SUM,
     Invoice,
     Item,
     Receipt,
@@ -24,6 +26,7 @@ from tests.support.program_steps import (
     add,
     add_line,
     add_tags,
+    ask,
     ask_sum,
     assign,
     change_unsaved_cart,
@@ -41,6 +44,7 @@ from tests.support.program_steps import (
     tag,
     take_tags_of_cart,
     take_tags_of_command,
+    trigger,
 )
 from tests.support.programs import (
     FAILED,
@@ -345,3 +349,46 @@ def test_a_default_does_not_read_a_variable_that_a_later_command_sets_for_its_sq
         CLERK.reset(token)
 
     check(database, Program([cart(insert(visits)), kiosk(visit)]), stored={"visits.clerk": [0, 5]})
+
+
+NEW_CART_WITH_ROW = cart(insert(ledger, id=3), id=3)
+
+
+def test_a_flush_for_a_new_aggregate_stores_no_change_of_a_command_that_fails(database):
+    batch = [NEW_CART_WITH_ROW, cart(ask(LEDGER_SUM), reject())]
+    check(database, Program(batch, mapping="onupdate"), [OK, REJECTED], {"carts.total": [0, 0, 1]})
+
+
+def test_a_flush_for_a_new_aggregate_shows_no_state_in_between(database):
+    batch = [NEW_CART_WITH_ROW, cart(assign(seat=1), ask(LEDGER_SUM), assign(seat=2))]
+    schema = [redefine("carts.seat", "CHECK (seat <> 1)")]
+    check(database, Program(batch, schema, "onupdate"), [OK, [0]])
+
+
+def test_a_new_aggregate_that_its_own_statement_needs_runs_its_trigger_alone(database):
+    copy = "INSERT INTO trail SELECT total FROM kiosks WHERE NEW.id = 3"
+    copies = trigger("AFTER INSERT ON carts", copy)
+    batch = [kiosk(), cart(id=3, listener=[insert(ledger, id=3), execute(RAISE_AMOUNTS)])]
+    check(database, Program(batch, [copies], "onupdate"), stored={"trail.amount": [1]})
+
+
+def test_a_new_aggregate_does_not_read_a_variable_of_the_command_that_has_it_written(database):
+    def query_as_clerk(scope):
+        token = CLERK.set(5)
+        ask(LEDGER_SUM)(scope)
+        CLERK.reset(token)
+
+    program = Program([NEW_CART_WITH_ROW, kiosk(query_as_clerk)], mapping="clerk")
+    check(database, program, stored={"carts.clerk": [None, None, 0]})
+
+
+class Visit:
+    pass
+
+
+registry().map_imperatively(Visit, visits, primary_key=[visits.c.clerk])
+
+
+def test_an_object_that_a_query_has_flushed_reads_the_variable_of_its_command(database):
+    steps = ask(LEDGER_SUM), set_clerk(5), add(Visit), insert(ledger, amount=1), ask(LEDGER_SUM)
+    check(database, Program([kiosk(*steps), cart()]), [[0, 1], OK], {"visits.clerk": [5]})

@@ -86,6 +86,10 @@ def thrice(*steps, **options):
     return Program([cart(*steps)] * 3, **options)
 
 
+def booking(id, *steps):
+    return cart(ask(LEDGER_SUM), insert(ledger, id=id), *steps, id=id)
+
+
 def read_cart(scope):
     scope.runner.cart_entry.repository(scope.unit).find(1)
 
@@ -102,6 +106,12 @@ def set_and_reset(scope):
         "a ledger": (thrice(ask(LEDGER_SUM), insert(ledger, id=1), schema=[KEY_TO_CARTS]),),
         "rows for new aggregates": (
             Program([cart(insert(ledger, id=id), id=id) for id in (3, 4, 3)], [KEY_TO_CARTS]),
+        ),
+        "a ledger for new aggregates that the ORM writes": (
+            Program([booking(id) for id in (3, 4, 5)], [KEY_TO_CARTS], "onupdate"),
+        ),
+        "the same, with a command that changes nothing": (
+            Program([booking(3), booking(4, unchanged()), booking(5)], [KEY_TO_CARTS], "onupdate"),
         ),
         "child rows of different aggregates": (
             Program(
@@ -247,6 +257,18 @@ def test_the_log_says_once_why_a_type_runs_alone(database):
     assert (line["command_type"], seen.repetition_count) == ("cart.Use0", 0)
     assert "audits_carts" in line["because"]
     assert "HARMLESS_TRIGGERS" in line["to_share"]
+
+
+def test_the_log_says_that_a_flush_for_a_new_aggregate_has_taken_a_change_along(sqlite):
+    (line,) = observe(sqlite, Program([booking(3), booking(1)], mapping="onupdate")).alone
+    assert "a new aggregate that the ORM writes" in line["because"]
+
+
+def test_a_flush_for_a_new_aggregate_writes_earlier_updates_once(sqlite):
+    batch = [cart(tag("a")), booking(3), booking(4)]
+    seen = observe(sqlite, Program(batch, mapping="parcels"))
+    assert seen.segments == [0, 0, 0]
+    assert sum(each.startswith("UPDATE carts") for each in seen.statements) == 1
 
 
 @pytest.mark.parametrize(
