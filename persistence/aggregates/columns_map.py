@@ -33,7 +33,7 @@ from persistence.columns.copies import copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk, casts
 from persistence.engine.errors import SavepointsRequired
-from persistence.engine.queries import ColumnInListCondition, ColumnIsOnlyItem
+from persistence.engine.queries import ColumnInListCondition, condition_for
 from persistence.engine.statements import Operation
 from persistence.engine.value_checks import check_rows_before_storing
 
@@ -142,7 +142,7 @@ class ColumnsMap(IdentityMap[D]):
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
         ids = list(ids)
-        condition = ColumnIsOnlyItem if len(ids) == 1 else ColumnInListCondition
+        condition = condition_for(ids)
         query = build_aggregate_locking_select(self.dto_class, wait=wait, condition=condition)
         dtos: dict[AggregateId, D] = {}
         with recording_original_json_on_load() as recorded:

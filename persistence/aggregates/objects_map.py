@@ -5,7 +5,19 @@ from contextlib import contextmanager
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Boolean, Date, DateTime, Integer, Select, String, Uuid, inspect, select
+from sqlalchemy import (
+    Boolean,
+    Column,
+    Date,
+    DateTime,
+    Integer,
+    Select,
+    String,
+    Table,
+    Uuid,
+    inspect,
+    select,
+)
 from sqlalchemy.orm import (
     InstanceState,
     Mapper,
@@ -21,7 +33,8 @@ from domain.aggregate_root import D
 from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
 from persistence.aggregates.foreign_rows import has_foreign_table
-from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate
+from persistence.aggregates.id_columns import in_id_order
+from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate, aggregate_id_column
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.mutable_values import (
     StoredValues,
@@ -46,8 +59,8 @@ from persistence.aggregates.unknown_parts import (
 from persistence.columns import Duration, ExactDecimal, Timestamp
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.errors import StatementRefused
-from persistence.engine.queries import ColumnInListCondition
-from persistence.engine.statements import Operation
+from persistence.engine.queries import ColumnInListCondition, condition_for
+from persistence.engine.statements import Operation, has_column_that_may_query
 
 _SCALAR_TYPES = (Boolean, Date, DateTime, Duration, ExactDecimal, Integer, String, Timestamp, Uuid)
 
@@ -173,10 +186,8 @@ class ObjectsMap(IdentityMap[D]):
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
-        query = build_aggregate_locking_select(self.dto_class, wait=wait, keys_only=True)
-        locked = self._session.scalars(query, {"ids": list(ids)}).all()
         with recording_original_json_on_load() as recorded:
-            dtos = load_dtos_with_child_objects(self._session, self.dto_class, locked)
+            dtos = self._lock_and_load(list(ids), wait=wait)
         if recorded or self._originals:
             for dto in dtos.values():
                 for state in orm_states_of_dto_and_children(dto):
@@ -186,6 +197,19 @@ class ObjectsMap(IdentityMap[D]):
                 if state.class_ in self._foreign_classes:
                     self._stored_values.remember(state)
         return dtos
+
+    def _lock_and_load(self, ids: list[AggregateId], *, wait: bool) -> dict[AggregateId, D]:
+        condition = condition_for(ids)
+        mapper = inspect(self.dto_class)
+        if _is_one_row(mapper):
+            query = _build_locking_load(mapper, condition, wait=wait)
+            return {dto.id: dto for dto in self._session.scalars(query, {"ids": ids})}
+        # A statement that has waited for a lock would see all other rows as they were before.
+        query = build_aggregate_locking_select(
+            self.dto_class, wait=wait, keys_only=True, condition=condition
+        )
+        locked = self._session.scalars(query, {"ids": ids}).all()
+        return load_dtos_with_child_objects(self._session, self.dto_class, locked)
 
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:
@@ -349,3 +373,29 @@ def _build_select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
         options.append(selectin_polymorphic(mapper, subclasses))
     query = select(mapper).where(ColumnInListCondition(mapper.attrs["id"].class_attribute))
     return query.options(*options).execution_options(of_unit_of_work=True, populate_existing=True)
+
+
+@cache
+def _is_one_row(mapper: Mapper[Any]) -> bool:
+    """Tell whether the load of an aggregate reads nothing but its own row."""
+    table = mapper.local_table
+    if mapper.relationships or mapper.inherits or len(mapper.self_and_descendants) > 1:
+        return False
+    if not isinstance(table, Table) or has_column_that_may_query(table):
+        return False
+    return all(isinstance(column, Column) for column in mapper.columns)
+
+
+@cache
+def _build_locking_load(
+    mapper: Mapper[Any], condition: type[ColumnInListCondition], *, wait: bool
+) -> Select[Any]:
+    key = aggregate_id_column(mapper.class_)
+    return (
+        select(mapper)
+        .where(condition(key))
+        .order_by(in_id_order(key))
+        .with_for_update(key_share=True, skip_locked=not wait)
+        .options(undefer("*"))
+        .execution_options(of_unit_of_work=True, populate_existing=True)
+    )

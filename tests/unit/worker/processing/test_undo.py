@@ -462,7 +462,7 @@ def test_a_new_order_that_fails_needs_no_savepoint(harness):
 @on_both
 def test_a_plain_batch_takes_few_statements(harness, thing_id):
     harness.apply(value(thing_id, "1"), message(CREATE, create()), value(thing_id, "2"))
-    catalogue = "WITH RECURSIVE names" if harness.database.is_postgresql else "WITH objects"
+    catalogue = "WITH names" if harness.database.is_postgresql else "WITH objects"
     expected = [
         "SELECT sample_things",
         "SELECT inbox",
