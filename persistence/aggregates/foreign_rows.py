@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from domain.ids import AggregateId
 from persistence.columns import metadata
 from persistence.engine.database import Transaction
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, condition_for
 
 
 @cache
@@ -45,7 +45,8 @@ def explain_changed_version(
     That is a change of the application like any other.
     """
     key, version = _id_and_version_columns(dto_class)
-    rows = transaction.execute(_build_version_query(dto_class), {"ids": list(written)})
+    query = _build_version_query(dto_class, condition_for(written))
+    rows = transaction.execute(query, {"ids": list(written)})
     stored = {row_id: number for row_id, number in rows if number != written[row_id]}
     if not stored:
         return None
@@ -65,7 +66,7 @@ def lock_versions(
     transaction: Transaction, dto_class: type, ids: Iterable[AggregateId]
 ) -> dict[AggregateId, int]:
     """Lock aggregates without loading them, and return their stored versions."""
-    query = _build_version_query(dto_class).with_for_update(key_share=True)
+    query = _build_version_query(dto_class, ColumnInListCondition).with_for_update(key_share=True)
     return dict(transaction.execute(query, {"ids": list(ids)}).all())
 
 
@@ -82,9 +83,9 @@ def _keeps_version(
 
 
 @cache
-def _build_version_query(dto_class: type) -> sa.Select[Any]:
+def _build_version_query(dto_class: type, condition: type[ColumnInListCondition]) -> sa.Select[Any]:
     key, version = _id_and_version_columns(dto_class)
-    return sa.select(key, version).where(ColumnInListCondition(key))
+    return sa.select(key, version).where(condition(key))
 
 
 def _id_and_version_columns(dto_class: type) -> tuple[Any, Any]:
