@@ -35,7 +35,6 @@ from benchmarks.systems import (
     PLAIN,
     SYSTEMS,
     System,
-    dramatiq_with_billing,
 )
 from benchmarks.tasks import (
     TaskMeasurement,
@@ -120,11 +119,7 @@ class Parts:
 
     def billing(self) -> None:
         """Compare an aggregate, an application service and dramatiq on an application's tables."""
-        systems = [
-            billing.ours("aggregate", billing.AGGREGATE),
-            billing.ours("application service", billing.SERVICE),
-            *map(dramatiq_with_billing, billing.THREAD_COUNTS),
-        ]
+        systems = billing.systems()
         with ExitStack() as stack:
             if self.settings.baseline:
                 systems.insert(

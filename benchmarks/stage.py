@@ -137,4 +137,4 @@ def _database(
 
 
 def _logs(folder: str) -> str:
-    return "\n".join(path.read_text()[-2000:] for path in Path(folder).glob("*.log"))
+    return "\n".join(path.read_text()[-2000:] for path in Path(folder).rglob("*.log"))

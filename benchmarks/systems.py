@@ -23,6 +23,7 @@ class System:
     `first_in_first_out`: one consumer that applies commands in the order of the queue.
     `peer`: the environment that it needs. `loader`: what publishes commands in the peer's own form.
     `sets_deadlines`: each command stores a deadline, which does not fall due.
+    `shard_count`: how many shards in one database run the programs. Only `billing` heeds it.
     """
 
     name: str
@@ -32,6 +33,7 @@ class System:
     first_in_first_out: bool = False
     sqlite: bool = False
     sets_deadlines: bool = False
+    shard_count: int = 1
     peer: str | None = None
     loader: tuple[str, ...] = ()
 

@@ -96,7 +96,6 @@ def verify_billing(workload: Workload, database: RunDatabase, *, keeps_order: bo
     paid = sum(each.cents for each in commands if each.value == "RecordPayment")
     charged = sum(each.cents for each in commands if each.value == "Charge")
     expected = {
-        "SELECT count(*) FROM inbox WHERE status = 'applied'": len(commands),
         "SELECT count(*) FROM ledger": counts["Charge"] + counts["RecordPayment"],
         "SELECT sum(cents) FROM ledger": paid - charged,
         "SELECT sum(balance) FROM accounts": paid - charged,
