@@ -105,7 +105,8 @@ class Entity(AggregateRoot[EntityDTO]):
         self.dto.lines.append(Line(product, quantity))
 
 
-entities = Table("entities", metadata, Column("value", Text))
+_DEFAULT = "" if CASE.handler is Handler.DEFAULT else None
+entities = Table("entities", metadata, Column("value", Text, default=_DEFAULT))
 FIND_VALUE = select(entities.c.value).where(entities.c.value == bindparam("value"))
 
 

@@ -15,6 +15,7 @@ class Handler(StrEnum):
     """What a handler does besides storing the command's value in the entity's row."""
 
     PLAIN = "plain"
+    DEFAULT = "column with a default"  # Its `Table` declares one, so the ORM loads and writes it.
     LIST = "list"  # replaces one of ten value objects in a column
     CHILD_ROWS = "child rows"  # replaces one of ten rows
     CHILD_ROWS_OF_ONE = "child rows of one aggregate"  # which gets all commands
@@ -40,7 +41,8 @@ _WITH_REJECTIONS = (
     Handler.LEDGER,
     Handler.LEDGER_BY_SESSION,
 )
-_HANDLERS_BY_INSERT = {
+_HANDLERS_OF_PEER = {
+    Handler.DEFAULT: Handler.PLAIN,
     Handler.PROJECTION_BY_SESSION: Handler.PROJECTION,
     Handler.LEDGER_BY_SESSION: Handler.LEDGER,
     Handler.LEDGER_AGGREGATE: Handler.LEDGER,
@@ -59,8 +61,8 @@ class HandlerCase(NamedTuple):
 
     @property
     def for_peer(self) -> "HandlerCase":
-        """The same work for dramatiq, which has only one way to add a row."""
-        return self._replace(handler=_HANDLERS_BY_INSERT.get(self.handler, self.handler))
+        """The same work for dramatiq, which has only one way to add or write a row."""
+        return self._replace(handler=_HANDLERS_OF_PEER.get(self.handler, self.handler))
 
     def rejects(self, value: str) -> bool:
         """Tell whether the command with this value is rejected."""

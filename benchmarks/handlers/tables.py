@@ -149,7 +149,7 @@ def verify_case(
         rows = database.rows("SELECT entity_id::text, amount FROM totals")
         totals = [(entity, _total(case, each)) for entity, each in applied.items()]
         _compare("the totals", rows, totals)
-    elif case.handler not in (Handler.PLAIN, Handler.RULE):
+    elif case.handler not in (Handler.PLAIN, Handler.DEFAULT, Handler.RULE):
         rows = database.rows("SELECT entity_id::text, value FROM past_values")
         _compare("the projection", rows, [(each.entity_id, each.value) for each in updates])
 

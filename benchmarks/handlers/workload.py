@@ -12,6 +12,7 @@ PEER_FACTOR = 0.15
 _SLOW_FACTOR = 0.2
 _FACTORS = {
     Handler.PLAIN: 2.0,
+    Handler.DEFAULT: 1.2,
     Handler.LIST: 1.2,
     Handler.CHILD_ROWS: 0.6,
     Handler.PROJECTION: 2.0,

@@ -45,7 +45,8 @@ TABLE_OF_OBJECTS = Doubt(
 TRIGGER = Doubt(
     "it runs the trigger {}",
     "name it in HARMLESS_TRIGGERS, if it may see one update for several commands, and no handler"
-    " reads its effects",
+    " reads its effects. For any other, such as an audit, nothing helps but to drop it, and to do"
+    " its work in the handler",
 )
 VERSION_TRIGGER = Doubt("it saves without an event, which runs the trigger {}", "save an event")
 DATABASE_CODE = Doubt("it runs a {} of the database: {}", "do that work in the handler")
@@ -65,7 +66,8 @@ SHARED_TABLE = Doubt("several mappings use the table {}", "give each a table of 
 
 CHANGED_KEY = Doubt(
     "it changes or frees a value in {} that is unique or referred to",
-    "keep such values in an index aggregate, or add the parent's id to the key of a child row",
+    "replace the constraint by an index aggregate, or add the parent's id to the key of a child"
+    " row. Nothing helps while the constraint stays as it is",
 )
 REUSED_KEY = Doubt(
     "it may reuse a serial key of {}, beside a command that removes a row or chooses such a key",

@@ -302,6 +302,27 @@ def test_a_type_shares_again_after_a_commit(sqlite, monkeypatch, harmless_count,
     assert (seen.segments, seen.repetition_count) == (segments, 1)
 
 
+@pytest.mark.parametrize(
+    ("mapping", "schema", "steps"),
+    [
+        ("default", [], []),
+        ("foreign", [audit_of("seat")], []),
+        ("foreign", [KEY_TO_AMOUNTS], [execute(NOTE_TRAIL)]),
+    ],
+    ids=["JSON in the ORM", "a trigger of another column", "a statement for a referred table"],
+)
+def test_a_backlog_adds_few_statements_to_those_of_its_handlers(postgresql, mapping, schema, steps):
+    ids = range(3, 53)
+    earlier = [cart(id=id) for id in ids]
+    batch = [cart(*steps, id=id) for id in ids]
+    batch[25] = kiosk(read_cart, unchanged())
+    without, seen = (
+        observe(postgresql, Program(each, schema, mapping, earlier=earlier)) for each in ([], batch)
+    )
+    own_count = len(steps) * (len(batch) - 1)
+    assert len(seen.statements) - len(without.statements) - own_count < len(batch) / 2
+
+
 def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements(postgresql):
     few, more = (observe(postgresql, Program([cart(QUERY)] * count)) for count in (3, 4))
     assert len(more.statements) - len(few.statements) == 3
