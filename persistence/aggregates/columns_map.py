@@ -33,7 +33,7 @@ from persistence.columns.copies import copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk, casts
 from persistence.engine.errors import SavepointsRequired
-from persistence.engine.queries import ColumnInListCondition, condition_for
+from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 from persistence.engine.statements import Operation
 from persistence.engine.value_checks import check_rows_before_storing
 
@@ -387,7 +387,7 @@ def build_aggregate_locking_select(
     *,
     wait: bool,
     keys_only: bool = False,
-    condition: type[ColumnInListCondition] = ColumnInListCondition,
+    condition: ConditionClass = ColumnInListCondition,
 ) -> sa.Select[Any]:
     """Build the query that locks aggregates by id. It does not block foreign keys to them."""
     key = aggregate_id_column(dto_class)

@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from domain.ids import AggregateId
 from persistence.columns import metadata
 from persistence.engine.database import Transaction
-from persistence.engine.queries import ColumnInListCondition, condition_for
+from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 
 
 @cache
@@ -83,7 +83,7 @@ def _keeps_version(
 
 
 @cache
-def _build_version_query(dto_class: type, condition: type[ColumnInListCondition]) -> sa.Select[Any]:
+def _build_version_query(dto_class: type, condition: ConditionClass) -> sa.Select[Any]:
     key, version = _id_and_version_columns(dto_class)
     return sa.select(key, version).where(condition(key))
 

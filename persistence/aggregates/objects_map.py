@@ -59,7 +59,7 @@ from persistence.aggregates.unknown_parts import (
 from persistence.columns import Duration, ExactDecimal, Timestamp
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.errors import StatementRefused
-from persistence.engine.queries import ColumnInListCondition, condition_for
+from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 from persistence.engine.statements import Operation, has_column_that_may_query
 
 _SCALAR_TYPES = (Boolean, Date, DateTime, Duration, ExactDecimal, Integer, String, Timestamp, Uuid)
@@ -388,7 +388,7 @@ def _is_one_row(mapper: Mapper[Any]) -> bool:
 
 @cache
 def _build_locking_load(
-    mapper: Mapper[Any], condition: type[ColumnInListCondition], *, wait: bool
+    mapper: Mapper[Any], condition: ConditionClass, *, wait: bool
 ) -> Select[Any]:
     key = aggregate_id_column(mapper.class_)
     return (

@@ -1,7 +1,7 @@
 """Building blocks for queries: by a list of ids, by component, and in pages of limited size."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Sized
+from collections.abc import Callable, Iterable, Sized
 from datetime import timedelta
 from operator import attrgetter
 from typing import Any, NamedTuple
@@ -80,7 +80,10 @@ class ColumnIsOnlyItem(ColumnInListCondition):
     inherit_cache = True
 
 
-def condition_for(items: Sized) -> type[ColumnInListCondition]:
+ConditionClass = Callable[[sa.ColumnElement[Any]], ColumnInListCondition]
+
+
+def condition_for(items: Sized) -> ConditionClass:
     """Return the condition that is the fastest for a list of this length."""
     return ColumnIsOnlyItem if len(items) == 1 else ColumnInListCondition
 
