@@ -129,7 +129,7 @@ class ColumnsMap(IdentityMap[D]):
         for name in self._fields.zoned:
             if _is_naive(new.get(name)):
                 return True
-        is_written_early = not entry.is_changed
+        is_written_early = not entry.is_changed or (entry.stored is not None and not old)
         has_no_event = new["version"] == old.get("version", 0)
         return is_written_early or has_no_event or self._has_data_of_other_release(entry.key)
 

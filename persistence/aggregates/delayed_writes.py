@@ -77,7 +77,7 @@ class DelayedWrites:
         """Whether a flush is ours, and writes nothing but the aggregates of earlier commands."""
         if not self.is_writing or self._is_writing_aggregates or self.has_had_objects:
             return False
-        return not any(each.has_unflushed_command for each in self._identity_maps)
+        return not any(each.has_unfinished_changes for each in self._identity_maps)
 
     @property
     def _has_new_or_deleted(self) -> bool:

@@ -253,8 +253,8 @@ class IdentityMap(ABC, Generic[D]):
         return {entry.key for entry in self.touched} - self._locked_by_command.keys()
 
     @property
-    def has_unflushed_command(self) -> bool:
-        """Whether a flush of the session would write what the current command has done."""
+    def has_unfinished_changes(self) -> bool:
+        """Whether a flush would write more than the final states that earlier commands saved."""
         return False
 
     def flushing(self) -> AbstractContextManager[None]:

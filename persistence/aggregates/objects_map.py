@@ -7,13 +7,11 @@ from typing import Any
 
 from sqlalchemy import (
     Boolean,
-    Column,
     Date,
     DateTime,
     Integer,
     Select,
     String,
-    Table,
     Uuid,
     inspect,
     select,
@@ -33,8 +31,7 @@ from domain.aggregate_root import D
 from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
 from persistence.aggregates.foreign_rows import has_foreign_table
-from persistence.aggregates.id_columns import in_id_order
-from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate, aggregate_id_column
+from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.mutable_values import (
     StoredValues,
@@ -59,8 +56,8 @@ from persistence.aggregates.unknown_parts import (
 from persistence.columns import Duration, ExactDecimal, Timestamp
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.errors import StatementRefused
-from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
-from persistence.engine.statements import Operation, has_column_that_may_query
+from persistence.engine.queries import ConditionClass, condition_for
+from persistence.engine.statements import Operation
 
 _SCALAR_TYPES = (Boolean, Date, DateTime, Duration, ExactDecimal, Integer, String, Timestamp, Uuid)
 
@@ -137,8 +134,14 @@ class ObjectsMap(IdentityMap[D]):
         return self._tracked.keys() - self._locked_by_command.keys()  # The session has them all.
 
     @property
-    def has_unflushed_command(self) -> bool:
-        for entry in self.touched:
+    def has_unfinished_changes(self) -> bool:
+        # The stored object of an aggregate that was removed or replaced must not be updated.
+        unfinished = self.touched + [
+            each
+            for each in self._tracked.values()
+            if each.is_changed and each.stored is not None and not self._is_updated_by_flush(each)
+        ]
+        for entry in unfinished:
             dto = entry.dto if entry.stored is None else entry.stored
             if dto is not None and dto in self._session and _is_modified(dto):
                 return True
@@ -186,8 +189,9 @@ class ObjectsMap(IdentityMap[D]):
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
+        locked = self._lock_rows(list(ids), wait=wait)
         with recording_original_json_on_load() as recorded:
-            dtos = self._lock_and_load(list(ids), wait=wait)
+            dtos = load_dtos_with_child_objects(self._session, self.dto_class, locked)
         if recorded or self._originals:
             for dto in dtos.values():
                 for state in orm_states_of_dto_and_children(dto):
@@ -198,18 +202,20 @@ class ObjectsMap(IdentityMap[D]):
                     self._stored_values.remember(state)
         return dtos
 
-    def _lock_and_load(self, ids: list[AggregateId], *, wait: bool) -> dict[AggregateId, D]:
-        condition = condition_for(ids)
-        mapper = inspect(self.dto_class)
-        if _is_one_row(mapper):
-            query = _build_locking_load(mapper, condition, wait=wait)
-            return {dto.id: dto for dto in self._session.scalars(query, {"ids": ids})}
-        # A statement that has waited for a lock would see all other rows as they were before.
+    def _lock_rows(self, ids: Sequence[AggregateId], *, wait: bool) -> list[AggregateId]:
+        """Return the ids whose rows are locked now. Only a later statement sees all their rows."""
+        held_locks = self._session.held_locks
+        held = [each for each in ids if (self.dto_class, each) in held_locks]
+        others = [each for each in ids if (self.dto_class, each) not in held_locks]
+        if not others:
+            return held
         query = build_aggregate_locking_select(
-            self.dto_class, wait=wait, keys_only=True, condition=condition
+            self.dto_class, wait=wait, keys_only=True, condition=condition_for(others)
         )
-        locked = self._session.scalars(query, {"ids": ids}).all()
-        return load_dtos_with_child_objects(self._session, self.dto_class, locked)
+        locked = self._session.scalars(query, {"ids": others}).all()
+        if not self._transaction.connection.in_nested_transaction():
+            held_locks.update((self.dto_class, each) for each in locked)
+        return [*held, *locked]
 
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:
@@ -310,9 +316,8 @@ def load_dtos_with_child_objects(
     """Load DTOs by id through the ORM session, each with all its child objects."""
     if not ids:  # SQLAlchemy writes invalid SQL for an empty list if the type wraps its values.
         return {}
-    dtos = session.scalars(
-        _build_select_with_child_objects(inspect(dto_class)), {"ids": ids}
-    ).unique()
+    query = _build_select_with_child_objects(inspect(dto_class), condition_for(ids))
+    dtos = session.scalars(query, {"ids": ids}).unique()
     return {dto.id: dto for dto in dtos}
 
 
@@ -366,36 +371,10 @@ def dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type]:
 
 
 @cache
-def _build_select_with_child_objects(mapper: Mapper[Any]) -> Select[Any]:
+def _build_select_with_child_objects(mapper: Mapper[Any], condition: ConditionClass) -> Select[Any]:
     """Build the SELECT that loads or refreshes aggregates by id, with all their child objects."""
     options: list[Any] = [selectinload("*"), undefer("*")]
     if subclasses := [submapper.class_ for submapper in mapper.self_and_descendants][1:]:
         options.append(selectin_polymorphic(mapper, subclasses))
-    query = select(mapper).where(ColumnInListCondition(mapper.attrs["id"].class_attribute))
+    query = select(mapper).where(condition(mapper.attrs["id"].class_attribute))
     return query.options(*options).execution_options(of_unit_of_work=True, populate_existing=True)
-
-
-@cache
-def _is_one_row(mapper: Mapper[Any]) -> bool:
-    """Tell whether the load of an aggregate reads nothing but its own row."""
-    table = mapper.local_table
-    if mapper.relationships or mapper.inherits or len(mapper.self_and_descendants) > 1:
-        return False
-    if not isinstance(table, Table) or has_column_that_may_query(table):
-        return False
-    return all(isinstance(column, Column) for column in mapper.columns)
-
-
-@cache
-def _build_locking_load(
-    mapper: Mapper[Any], condition: ConditionClass, *, wait: bool
-) -> Select[Any]:
-    key = aggregate_id_column(mapper.class_)
-    return (
-        select(mapper)
-        .where(condition(key))
-        .order_by(in_id_order(key))
-        .with_for_update(key_share=True, skip_locked=not wait)
-        .options(undefer("*"))
-        .execution_options(of_unit_of_work=True, populate_existing=True)
-    )

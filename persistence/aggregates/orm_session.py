@@ -12,6 +12,7 @@ from sqlalchemy.exc import StatementError
 from sqlalchemy.orm import InstanceState, Session, SessionTransaction
 from sqlalchemy.orm.attributes import instance_state
 
+from domain.ids import AggregateId
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.own_writes import OwnWrites
@@ -22,6 +23,8 @@ from persistence.engine.errors import StatementRefused
 from persistence.engine.refused_values import mark_refusing_column
 from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
+
+HeldLocks = set[tuple[type, AggregateId]]
 
 _SAVEPOINT_PATTERN = re.compile(
     r"\s*(SAVEPOINT|((?P<release>RELEASE)|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO)(\s+SAVEPOINT)?)"
@@ -42,7 +45,7 @@ class SessionUse:
         has_unknown_sql: It has run text or an unknown function.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
-        is_flushed_early: Its SQL has needed a flush, which has written its own aggregate.
+        is_flushed_early: Its SQL has needed a flush, which has written unfinished changes.
         has_run_commit: It has run the text COMMIT.
     """
 
@@ -75,6 +78,8 @@ class UnitOfWorkSession(Session):
         transaction: The transaction of the unit of work.
         identity_maps: A live view of its identity maps.
         aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
+        held_locks: The DTO classes and ids of aggregates that the transaction is known to have
+            locked. The session empties this set if the project may have committed.
 
     Attributes:
         shared_transaction: The transaction of the unit of work.
@@ -88,12 +93,14 @@ class UnitOfWorkSession(Session):
         transaction: Transaction,
         identity_maps: Collection[IdentityMap[Any]],
         aggregate_classes: Collection[type],
+        held_locks: HeldLocks,
     ) -> None:
         super().__init__(
             autoflush=False, expire_on_commit=False, join_transaction_mode="rollback_only"
         )
         self.shared_transaction = transaction
         self.aggregate_classes = aggregate_classes
+        self.held_locks = held_locks
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
         self._has_run_write = False
@@ -171,6 +178,7 @@ class UnitOfWorkSession(Session):
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
         self.has_lent_connection = True
+        self.held_locks.clear()
         self.delayed.write_rows()
         return super().connection(*arguments, **options)
 
@@ -273,7 +281,9 @@ class UnitOfWorkSession(Session):
         statement = describe(context.compiled)
         if statement is None or context.compiled.schema_translate_map:
             self.use.has_unknown_sql = True
-            self.use.has_run_commit |= control_statements.commits(context.statement)
+            if control_statements.commits(context.statement):
+                self.use.has_run_commit = True
+                self.held_locks.clear()
         else:
             self.use.statements.add(statement)
         if statement is None or statement.target:

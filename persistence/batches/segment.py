@@ -23,7 +23,7 @@ from persistence.aggregates.mapping_checks import (
 )
 from persistence.aggregates.mutable_values import unshare_values
 from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_classes
-from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
 from persistence.aggregates.stray_attributes import StrayAttribute
@@ -94,6 +94,7 @@ class Segment:
         # The first segment meets all classes. Later ones write in the same order.
         self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
+        self._held_locks: HeldLocks = previous._held_locks if previous else set()
         self._earlier_objects: list[InstanceState[Any]] = (
             previous._earlier_objects if previous else []
         )
@@ -127,7 +128,7 @@ class Segment:
     def session(self) -> UnitOfWorkSession:
         if self._session is None:
             self._session = UnitOfWorkSession(
-                self._transaction, self._identity_maps, self._orm_classes
+                self._transaction, self._identity_maps, self._orm_classes, self._held_locks
             )
         return self._session
 

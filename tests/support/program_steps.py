@@ -64,6 +64,11 @@ KEY_TO_AMOUNTS = (
 CARTS_ARE_NUMBERED = trigger(
     "AFTER INSERT ON carts", "UPDATE carts SET seat = 103 WHERE id = 3 AND id = NEW.id", "numbers"
 )
+VERSION_TRIGGER = """
+    CREATE FUNCTION raises() RETURNS trigger LANGUAGE plpgsql
+        AS $$ BEGIN NEW.version := OLD.version + 1; RETURN NEW; END $$;
+    CREATE TRIGGER raises BEFORE UPDATE ON carts FOR EACH ROW WHEN ({}) EXECUTE FUNCTION raises()
+"""
 PARTITIONS = """
     DROP TABLE ledger;
     CREATE TABLE ledger (id integer, amount integer, tags json) PARTITION BY LIST (id);

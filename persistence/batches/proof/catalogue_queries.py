@@ -22,7 +22,7 @@ _FIRST_USER_OID = 16384  # Lower ones are built in.
 _LANGUAGE_C = 13  # Only `internal` has a lower oid.
 _BEFORE_UPDATE_FOR_EACH_ROW = 19  # as `tgtype`
 _BEFORE_AND_ROW = 3  # its bits for these
-_ROW = 1
+_ROW_BIT = 1
 
 # `pg_get_triggerdef` and the like would wait for a locked table, so two conditions are recognised
 # by their stored trees. These have the oids of operators, which are the same on every server.
@@ -68,21 +68,20 @@ _RULES = f"""
     SELECT 'rule', rulename::text, {_ANY_WRITE}, NULL, NULL, NULL
     FROM pg_rewrite WHERE relhasrules AND ev_class = t.oid AND ev_enabled IN ('O', 'A')
 """
+# PostgreSQL 14 marks a partition's copy of a trigger as internal, like the triggers of keys.
+_IS_ACTIVE_TRIGGER = """
+    (NOT tgisinternal OR tgparentid <> 0 AND tgconstrindid = 0) AND tgenabled IN ('O', 'A')
+"""
 # An update can move a row to another partition, by a deletion and an insert, whichever columns it
-# names. A partition can enable an inherited trigger by itself.
-# The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
+# names. The column is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
 _TRIGGERS = f"""
     SELECT 'trigger', tgname::text,
-        tgtype & {_ANY_WRITE} | {_UPDATE} * is_of_partitions::int
+        tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int
             | {BEFORE_EACH_ROW} * (tgtype & {_BEFORE_AND_ROW} = {_BEFORE_AND_ROW})::int,
         CASE WHEN tgtype = {_BEFORE_UPDATE_FOR_EACH_ROW}
             THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
-        END, CASE WHEN NOT is_of_partitions THEN t.oid END, tgattr::int2[]
-    FROM pg_trigger, LATERAL (
-        SELECT relispartition OR relkind = 'p' AND tgtype & {_ROW} > 0
-    ) AS traits (is_of_partitions)
-    WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal
-        AND (tgenabled IN ('O', 'A') OR is_of_partitions AND relkind = 'p')
+        END, CASE WHEN NOT relispartition THEN t.oid END, tgattr::int2[]
+    FROM pg_trigger WHERE relhastriggers AND tgrelid = t.oid AND {_IS_ACTIVE_TRIGGER}
 """
 # The project's functions that defaults, checks and domains call.
 _FUNCTIONS = f"""
@@ -177,9 +176,10 @@ _FACTS_OF_TABLE = "UNION ALL".join(
     ]
 )
 # A table may have thousands of partitions. This selects those of `root` that can add a fact, since
-# they have something that is not inherited. Defaults, rules and policies apply only to a statement
-# that names the partition. Indexes, columns and partition keys matter only for aggregates.
-_SPECIAL_PARTITIONS = """
+# they have something that is not inherited, and one for each inherited trigger. Defaults, rules,
+# policies and statement triggers apply only to a statement that names the partition. Indexes,
+# columns, partition keys and checks without a function matter only for aggregates.
+_SPECIAL_PARTITIONS = f"""
     WITH RECURSIVE tree AS (
         SELECT oid, relkind, relchecks, true AS is_ordinary, false AS has_own_check
         FROM pg_class WHERE oid = root AND relhassubclass
@@ -194,12 +194,16 @@ _SPECIAL_PARTITIONS = """
     SELECT special.* FROM (SELECT array_agg(oid) FROM tree HAVING count(*) > 1) AS every (ids),
     LATERAL (
         SELECT min(oid) FROM tree WHERE NOT is_ordinary
-        UNION ALL SELECT oid FROM tree WHERE has_own_check OR has_aggregates AND relkind = 'p'
-        UNION ALL SELECT tgrelid FROM pg_trigger
-        WHERE tgrelid = ANY(ids) AND tgparentid = 0 AND NOT tgisinternal
-        UNION ALL (
+        UNION ALL SELECT oid FROM tree WHERE has_aggregates AND (has_own_check OR relkind = 'p')
+        UNION ALL SELECT min(tgrelid) FROM pg_trigger
+        WHERE tgrelid = ANY(ids) AND tgtype & {_ROW_BIT} > 0 AND {_IS_ACTIVE_TRIGGER}
+        GROUP BY tgname, tgtype, CASE WHEN tgparentid = 0 THEN tgrelid END
+        UNION ALL SELECT unnest(ids) INTERSECT (
             SELECT unnest(ARRAY[conrelid, confrelid]) FROM pg_constraint
-            WHERE conparentid = 0 AND contype = 'f' INTERSECT SELECT unnest(ids)
+            WHERE conparentid = 0 AND contype = 'f'
+            UNION ALL SELECT (SELECT conrelid FROM pg_constraint WHERE oid = objid AND conislocal)
+            FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid >= {_FIRST_USER_OID}
+                AND classid = 'pg_constraint'::regclass
         )
         UNION ALL SELECT indrelid FROM pg_index WHERE has_aggregates AND indrelid = ANY(ids)
             AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = indexrelid OFFSET 0)

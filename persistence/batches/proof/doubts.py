@@ -44,9 +44,9 @@ TABLE_OF_OBJECTS = Doubt(
 
 TRIGGER = Doubt(
     "it runs the trigger {}",
-    "name it in HARMLESS_TRIGGERS, if it may see one update for several commands, and no handler"
-    " reads its effects. For any other, such as an audit, nothing helps but to drop it, and to do"
-    " its work in the handler",
+    "name it in HARMLESS_TRIGGERS, if it may see one update for several commands, changes no key,"
+    " and no handler reads its effects. Or limit it by UPDATE OF to columns that this command does"
+    " not change. If it must run for each command, as an audit must, nothing helps",
 )
 VERSION_TRIGGER = Doubt("it saves without an event, which runs the trigger {}", "save an event")
 DATABASE_CODE = Doubt("it runs a {} of the database: {}", "do that work in the handler")
@@ -65,9 +65,9 @@ SHARED_TABLE = Doubt("several mappings use the table {}", "give each a table of 
 # Keys
 
 CHANGED_KEY = Doubt(
-    "it changes or frees a value in {} that is unique or referred to",
-    "replace the constraint by an index aggregate, or add the parent's id to the key of a child"
-    " row. Nothing helps while the constraint stays as it is",
+    "it may change or free a value in {} that is unique or referred to",
+    "add the parent's id to the key of a child row, or replace the constraint by an index"
+    " aggregate. If others write the table too, the constraint must stay, and nothing helps",
 )
 REUSED_KEY = Doubt(
     "it may reuse a serial key of {}, beside a command that removes a row or chooses such a key",
@@ -90,13 +90,15 @@ CONTEXT_VARIABLE = Doubt(
     " default reads it",
 )
 OBJECTS = Doubt(
-    "it uses ORM objects of its own, or causes a flush",
-    "select columns, and write by statements or by unit_of_work.insert, which stores None as NULL"
-    " and calls no default_factory",
+    "it uses ORM objects of its own, or causes a flush of those that commands have added",
+    "select columns, and let all commands write by statements or by unit_of_work.insert, which"
+    " stores None as NULL and calls no default_factory",
 )
 EARLY_FLUSH = Doubt(
-    "its SQL needs a new aggregate that the ORM writes, and that flush takes along its own changes",
-    "run statements before you change or save an aggregate, and add rows by unit_of_work.insert",
+    "its SQL needs a new aggregate that the ORM writes, and that flush takes along an aggregate"
+    " that is half changed, removed, or replaced by a copy",
+    "run statements before you change an aggregate, and add rows by unit_of_work.insert. For a"
+    " removal or a copy, nothing helps",
 )
 KEPT_AGGREGATE = Doubt(
     "it saves an aggregate of the kind {} that it has not loaded", "get it from the repository"

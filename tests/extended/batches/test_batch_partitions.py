@@ -105,8 +105,8 @@ def test_a_trigger_of_a_partition_changes_an_aggregate(postgresql, schema):
 
 
 def test_a_function_in_the_check_of_a_partition_sees_earlier_commands(postgresql):
-    schema = [LEDGER, function("carts_sum()"), "ALTER TABLE deep ADD CHECK (carts_sum() = 1)"]
-    check(postgresql, Program([cart(), kiosk(ENTRY), cart()], schema))
+    schema = [LEDGER, function("carts_sum()"), "ALTER TABLE deep ADD CHECK (carts_sum() <> 1)"]
+    check(postgresql, Program([cart(), kiosk(ENTRY), cart()], schema), [OK, FAILED, OK])
 
 
 def test_an_update_runs_the_trigger_of_a_distant_heir(postgresql):
@@ -150,6 +150,7 @@ def test_the_columns_of_a_ledgers_partitions_are_not_read(postgresql):
         for days in (range(2), range(2, 40)):
             for day in days:
                 run(f"CREATE TABLE day_{day} PARTITION OF entries FOR VALUES IN ({day})")
+                run(f"ALTER TABLE day_{day} ADD CHECK (day = {day})")
             run(catalogue_queries.POSTGRESQL, values)  # fills the caches of the session
             earlier = run(read).scalar()
             run(catalogue_queries.POSTGRESQL, values)

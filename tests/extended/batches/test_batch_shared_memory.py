@@ -1,6 +1,7 @@
 """A command gets what a load would give, whatever earlier ones of its batch have left in memory."""
 
 from contextvars import ContextVar
+from dataclasses import replace
 from decimal import Decimal, getcontext, localcontext
 
 import pytest
@@ -21,8 +22,10 @@ from tests.support.program_model import (
 )
 from tests.support.program_steps import (
     BERLIN_NIGHT,
+    CARTS_ARE_AUDITED,
     DOUBLE,
     RAISE_AMOUNTS,
+    VERSION_TRIGGER,
     add,
     add_line,
     add_tags,
@@ -39,6 +42,7 @@ from tests.support.program_steps import (
     raise_receipt,
     redefine,
     reject,
+    remove,
     set_clerk,
     show,
     tag,
@@ -392,3 +396,30 @@ registry().map_imperatively(Visit, visits, primary_key=[visits.c.clerk])
 def test_an_object_that_a_query_has_flushed_reads_the_variable_of_its_command(database):
     steps = ask(LEDGER_SUM), set_clerk(5), add(Visit), insert(ledger, amount=1), ask(LEDGER_SUM)
     check(database, Program([kiosk(*steps), cart()]), [[0, 1], OK], {"visits.clerk": [5]})
+
+
+def save_copy(scope):
+    repository = scope.runner.cart_entry.repository(scope.unit)
+    repository.save(type(repository.get(1))(replace(scope.dto)), [])
+
+
+@pytest.mark.parametrize(
+    ("first", "stored_count"), [(cart(after_handle=[save_copy]), 1), (cart(remove()), 0)]
+)
+def test_a_flush_for_a_new_aggregate_adds_no_update_of_an_earlier_one(
+    database, first, stored_count
+):
+    batch = [first, NEW_CART_WITH_ROW, kiosk(ask(LEDGER_SUM))]
+    program = Program(batch, [CARTS_ARE_AUDITED], "clerk", harmless_triggers=("audits_carts",))
+    check(database, program, [OK, OK, [0]], {"trail.amount": [1] * stored_count})
+
+
+def test_a_new_aggregate_that_is_saved_again_gets_its_version_from_the_trigger(postgresql):
+    def save_again(scope):
+        repository = scope.runner.cart_entry.repository(scope.unit)
+        repository.save(repository.get(3), [])
+
+    steps = [insert(ledger, id=3), execute(RAISE_AMOUNTS), save_again]
+    schema = [VERSION_TRIGGER.format("NEW.version <= OLD.version")]
+    program = Program([cart(id=3, after_handle=steps), cart(id=3)], schema, "foreign without JSON")
+    check(postgresql, program, stored={"carts.version": [1, 1, 3]})

@@ -18,10 +18,12 @@ from tests.support.program_steps import (
     BERLIN_NIGHT,
     CARTS_ARE_AUDITED,
     KEY_TO_AMOUNTS,
+    LEDGER_IS_AUDITED,
     NOTE_TRAIL,
     PARTITIONS,
     RAISE_AMOUNTS,
     UNIQUE_SEAT,
+    VERSION_TRIGGER,
     add,
     add_line,
     ask,
@@ -47,11 +49,6 @@ from worker.runtime.exceptions import SettingsError
 __all__ = ["sqlite_by_default"]
 
 QUERY = ask(CARTS_SUM)
-VERSION_TRIGGER = """
-    CREATE FUNCTION raises() RETURNS trigger LANGUAGE plpgsql
-        AS $$ BEGIN NEW.version := OLD.version + 1; RETURN NEW; END $$;
-    CREATE TRIGGER raises BEFORE UPDATE ON carts FOR EACH ROW WHEN ({}) EXECUTE FUNCTION raises()
-"""
 KEY_TO_CARTS = redefine("ledger.id", "REFERENCES carts")
 stamped = sa.Table("trail", sa.MetaData(), sa.Column("amount", sa.Integer, default=partial(int, 1)))
 statistics = sa.Table("statistics", sa.MetaData(), sa.Column("carts", sa.Integer))
@@ -92,6 +89,10 @@ def booking(id, *steps):
 
 def read_cart(scope):
     scope.runner.cart_entry.repository(scope.unit).find(1)
+
+
+def take_connection(scope):
+    scope.unit.session.connection()
 
 
 def set_and_reset(scope):
@@ -186,6 +187,12 @@ def set_and_reset(scope):
         ),
         "a partitioned table": (
             thrice(ask(LEDGER_SUM), insert(ledger, id=1), schema=[PARTITIONS]),
+        ),
+        "a disabled trigger of a partitioned table": (
+            thrice(
+                insert(ledger, id=1),
+                schema=[PARTITIONS, LEDGER_IS_AUDITED, "ALTER TABLE ledger DISABLE TRIGGER USER"],
+            ),
         ),
         "an upsert": (
             thrice(
@@ -326,6 +333,28 @@ def test_a_backlog_adds_few_statements_to_those_of_its_handlers(postgresql, mapp
 def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements(postgresql):
     few, more = (observe(postgresql, Program([cart(QUERY)] * count)) for count in (3, 4))
     assert len(more.statements) - len(few.statements) == 3
+
+
+@pytest.mark.parametrize(
+    ("step", "lock_count"),
+    [(QUERY, 1), (execute(text("COMMIT; BEGIN")), 3), (take_connection, 3)],
+    ids=["a query", "a commit", "the connection"],
+)
+def test_a_later_segment_locks_again_only_if_locks_may_be_gone(postgresql, step, lock_count):
+    seen = observe(postgresql, thrice(step, mapping="lines"))
+    assert sum("FOR NO KEY UPDATE" in each for each in seen.statements) == lock_count
+
+
+def test_a_later_segment_locks_what_a_savepoint_has_locked(postgresql):
+    def reject_after_load(scope):
+        read_cart(scope)
+        execute(RAISE_AMOUNTS)(scope)
+        reject()(scope)
+
+    batch = [kiosk(reject_after_load), kiosk(QUERY), kiosk(read_cart)]
+    seen = observe(postgresql, Program(batch, mapping="lines", earlier=batch))
+    last_batch = "\n".join(seen.statements).rpartition("SET LOCAL lock_timeout")[2]
+    assert last_batch.count("ORDER BY carts.id FOR NO KEY UPDATE") == 2
 
 
 @on_both
