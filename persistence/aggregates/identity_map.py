@@ -311,6 +311,10 @@ class IdentityMap(ABC, Generic[D]):
         return bool(self._tracked)
 
     @property
+    def loaded_ids(self) -> list[AggregateId]:
+        return [key for key, entry in self._tracked.items() if entry.stored is not None]
+
+    @property
     def needs_write(self) -> bool:
         """Whether `write` may have something to write or to check."""
         return bool(self._tracked or self._absent_ids)

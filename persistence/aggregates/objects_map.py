@@ -204,18 +204,14 @@ class ObjectsMap(IdentityMap[D]):
 
     def _lock_rows(self, ids: Sequence[AggregateId], *, wait: bool) -> list[AggregateId]:
         """Return the ids whose rows are locked now. Only a later statement sees all their rows."""
-        held_locks = self._session.held_locks
-        held = [each for each in ids if (self.dto_class, each) in held_locks]
-        others = [each for each in ids if (self.dto_class, each) not in held_locks]
+        held = [each for each in ids if self._session.holds_lock(self.dto_class, each)]
+        others = [each for each in ids if not self._session.holds_lock(self.dto_class, each)]
         if not others:
             return held
         query = build_aggregate_locking_select(
             self.dto_class, wait=wait, keys_only=True, condition=condition_for(others)
         )
-        locked = self._session.scalars(query, {"ids": others}).all()
-        if not self._transaction.connection.in_nested_transaction():
-            held_locks.update((self.dto_class, each) for each in locked)
-        return [*held, *locked]
+        return [*held, *self._session.scalars(query, {"ids": others})]
 
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:

@@ -78,8 +78,8 @@ class UnitOfWorkSession(Session):
         transaction: The transaction of the unit of work.
         identity_maps: A live view of its identity maps.
         aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
-        held_locks: The DTO classes and ids of aggregates that the transaction is known to have
-            locked. The session empties this set if the project may have committed.
+        held_locks: The DTO classes and ids of the aggregates that were locked before the batch's
+            first command. The session empties this set if the project may have committed.
 
     Attributes:
         shared_transaction: The transaction of the unit of work.
@@ -100,7 +100,7 @@ class UnitOfWorkSession(Session):
         )
         self.shared_transaction = transaction
         self.aggregate_classes = aggregate_classes
-        self.held_locks = held_locks
+        self._held_locks = held_locks
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
         self._has_run_write = False
@@ -125,6 +125,11 @@ class UnitOfWorkSession(Session):
     def has_committed(self) -> bool:
         """Whether the project has committed the batch's transaction behind the session's back."""
         return self.use.has_run_commit or self.shared_transaction.was_ended
+
+    def holds_lock(self, dto_class: type, aggregate_id: AggregateId) -> bool:
+        """Tell whether an aggregate is sure to be locked."""
+        is_noted = (dto_class, aggregate_id) in self._held_locks
+        return is_noted and not self.shared_transaction.was_ended
 
     def has_command_written(self) -> bool:
         """Tell whether the running command has changed a row, or is about to."""
@@ -178,7 +183,7 @@ class UnitOfWorkSession(Session):
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
         self.has_lent_connection = True
-        self.held_locks.clear()
+        self._held_locks.clear()
         self.delayed.write_rows()
         return super().connection(*arguments, **options)
 
@@ -283,7 +288,7 @@ class UnitOfWorkSession(Session):
             self.use.has_unknown_sql = True
             if control_statements.commits(context.statement):
                 self.use.has_run_commit = True
-                self.held_locks.clear()
+                self._held_locks.clear()
         else:
             self.use.statements.add(statement)
         if statement is None or statement.target:

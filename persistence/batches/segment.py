@@ -122,6 +122,17 @@ class Segment:
     def require_proofs(self, catalogue: Catalogue) -> None:
         self._proof = Proof(catalogue, self._transaction)
 
+    def note_locks(self) -> None:
+        """Let later segments load the ORM's aggregates without locking them again.
+
+        Call this before the first command, so that no rollback to a savepoint releases the locks.
+        """
+        if self._session is None or self._session.has_lent_connection:
+            return
+        for identity_map in self._identity_maps:
+            dto_class = identity_map.dto_class
+            self._held_locks.update((dto_class, key) for key in identity_map.loaded_ids)
+
     # What its commands share
 
     @property

@@ -325,6 +325,7 @@ class BatchTransaction:
             return None
         if self._plan.savepoints is not Savepoints.FULL:
             batch_of(self._unit).require_proofs(self._shared.catalogue)
+        batch_of(self._unit).segment.note_locks()
         load = partial(self._lock_aggregates, policy=mode.lock_policy)
         planner = self._shared.planner
         return Segmenter(self._unit, self._dispatcher, self._batch, self._plan, planner, load)
