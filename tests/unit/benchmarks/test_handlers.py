@@ -94,5 +94,5 @@ def test_settings_select_the_cases(monkeypatch):
     monkeypatch.setenv("REJECTIONS", "none")
     assert read_settings().cases == [HandlerCase(Handler.PLAIN), HandlerCase(Handler.TRIGGER)]
     monkeypatch.setenv("HANDLERS", "plane")
-    with pytest.raises(SystemExit, match="There are plain, list"):
+    with pytest.raises(SystemExit, match="There are plain, column"):
         read_settings()
