@@ -4,7 +4,7 @@ site_name: ddd-component
 site_description: A DDD component behind a RabbitMQ command queue.
 docs_dir: docs
 site_dir: build/site
-watch: [README.md, CHANGELOG.md] # tools/docs_hooks.py adds them to the site
+watch: [README.md, CHANGELOG.md, OLDER-INSTALLATIONS.md] # tools/docs_hooks.py adds them to the site
 use_directory_urls: false # so that the pages can be read from a folder, too
 
 theme:
@@ -140,7 +140,6 @@ nav:
           - Waiting commands: reference/waiting-commands.md
           - Dead letters: reference/dead-letters.md
           - Processes: reference/processes.md
-          - Tables: reference/tables.md
           - Security: reference/security.md
           - History and missed events: reference/history.md
           - Retention: reference/retention.md
@@ -162,10 +161,6 @@ nav:
   - Explanation:
       - Promises: explanation/promises.md
       - Reliability: explanation/reliability.md
-      - Architecture: explanation/architecture.md
       - Benchmarks: explanation/benchmarks.md
-  - Apart from the manual:
-      - Changelog: CHANGELOG.md
-      - Older installations: how-to/older-installations.md
-      - Decisions: decisions/README.md
-not_in_nav: decisions/0*.md # that page lists them
+  - Changelog: CHANGELOG.md
+not_in_nav: OLDER-INSTALLATIONS.md # the changelog and the page on upgrades lead to it

@@ -22,7 +22,7 @@ from worker.tooling.dev.processes import ServerFailed
 def main() -> None:
     """Measure the worker next to other consumers, for some minutes.
 
-    Environment variables say what: docs/explanation/benchmarks.md has them.
+    Environment variables say what: maintainers/benchmarks.md has them.
     """
     measure_and_print(read_settings())
 

@@ -5,7 +5,7 @@ Several components can share these tables: the column `component` tells whose a 
 
 Only the package of a table's subject builds SQL on it; tools/table_owners.py lists and checks them.
 
-Comments that begin with `#:` are the text of docs/reference/tables.md, which `make reference`
+Comments that begin with `#:` are the text of maintainers/tables.md, which `make reference`
 writes. One above a column describes all columns up to the next such comment.
 """
 

@@ -13,7 +13,8 @@ from mkdocs.structure.pages import Page
 
 ROOT = Path(__file__).parents[1]
 DOCS = ROOT / "docs"
-ROOT_PAGES = ("README.md", "CHANGELOG.md")  # The site has them as if they stood in docs/.
+RELEASE_PAGES = ("CHANGELOG.md", "OLDER-INSTALLATIONS.md")
+ROOT_PAGES = ("README.md", *RELEASE_PAGES)  # The site has them as if they stood in docs/.
 FENCE = re.compile(r"^```(\w+) (\S+)$", re.M)  # ```python domain/account/account.py
 RELATIVE_LINK = re.compile(r"\[([^\]]+)\]\(([\w./-]+)(#[^)\s]*)?\)")
 
@@ -30,19 +31,9 @@ def on_files(files: Files, *, config: MkDocsConfig) -> None:
 def on_page_markdown(markdown: str, *, page: Page, **_: Any) -> str:
     """Give listings their file names as titles, and adapt the links."""
     name = page.file.src_uri
-    if name.startswith(("decisions/", "how-to/older-installations", "CHANGELOG")):
+    if name in RELEASE_PAGES:
         page.meta["search"] = {"boost": 0.2}  # Search results list the manual first.
-    text = RELATIVE_LINK.sub(partial(_adapt_link, name), FENCE.sub(_titled, markdown))
-    return text + _decisions() if name == "decisions/README.md" else text
-
-
-def _decisions() -> str:
-    """Return a Markdown list of the decision records."""
-    pages = sorted(DOCS.glob("decisions/0*.md"))
-    titles = [page.read_text().partition("\n")[0].lstrip("# ") for page in pages]
-    return "\n" + "\n".join(
-        f"- [{title}]({page.name})" for title, page in zip(titles, pages, strict=True)
-    )
+    return RELATIVE_LINK.sub(partial(_adapt_link, name), FENCE.sub(_titled, markdown))
 
 
 def _titled(fence: re.Match[str]) -> str:

@@ -25,7 +25,7 @@ from worker.cli.commands import cli, options
 from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
 
-REFERENCE = Path(__file__).parents[1] / "docs" / "reference"
+ROOT = Path(__file__).parents[1]
 _PAGE_PATTERN = re.compile(r"(.*<!-- generated [^\n]*\n).*(<!-- end of generated -->.*)", re.DOTALL)
 
 _COMMON_OPTIONS = [value for value in vars(options).values() if isinstance(value, click.Option)]
@@ -234,18 +234,18 @@ def _table(header: list[str], rows: list[list[str]]) -> str:
 
 
 PAGES: dict[str, Callable[[], list[str]]] = {
-    "command-line.md": describe_commands,
-    "json-output.md": describe_json_output,
-    "settings.md": describe_settings,
-    "tables.md": describe_tables,
+    "docs/reference/command-line.md": describe_commands,
+    "docs/reference/json-output.md": describe_json_output,
+    "docs/reference/settings.md": describe_settings,
+    "maintainers/tables.md": describe_tables,
 }
 
 
 def render(name: str) -> str:
     """Return a page with its generated part up to date."""
-    page = _PAGE_PATTERN.fullmatch((REFERENCE / name).read_text(encoding="utf-8"))
+    page = _PAGE_PATTERN.fullmatch((ROOT / name).read_text(encoding="utf-8"))
     if page is None:
-        raise ValueError(f"docs/reference/{name} lacks the comments around its generated part.")
+        raise ValueError(f"{name} lacks the comments around its generated part.")
     generated = "\n\n".join(PAGES[name]())
     return f"{page[1]}\n{generated}\n\n{page[2]}"
 
@@ -253,12 +253,12 @@ def render(name: str) -> str:
 def main() -> None:
     """Write the outdated pages. With `--check`, exit with 1 at the first one instead."""
     for name in PAGES:
-        path = REFERENCE / name
+        path = ROOT / name
         page = render(name)
         if page == path.read_text(encoding="utf-8"):
             continue
         if "--check" in sys.argv:
-            sys.exit(f"docs/reference/{name} disagrees with the code. Run `make reference`.")
+            sys.exit(f"{name} disagrees with the code. Run `make reference`.")
         path.write_text(page, encoding="utf-8")
 
 

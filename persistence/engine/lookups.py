@@ -2,7 +2,7 @@
 
 If the statistics say that a table or a component has no rows, all ways through an index seem to
 cost the same, and the planner takes any. So a wrong way must be closed, not just made expensive.
-docs/decisions/0053-look-ups-by-id.md has the rules.
+maintainers/decisions/0053-look-ups-by-id.md has the rules.
 """
 
 from collections.abc import Mapping

@@ -484,7 +484,7 @@ def test_no_documented_dump_has_a_password_among_its_arguments() -> None:
 def test_every_documented_backup_is_for_its_owner_alone() -> None:
     examples = [
         block.text
-        for page in (BACKUP_PAGE, "how-to/older-installations.md")
+        for page in (BACKUP_PAGE, "../OLDER-INSTALLATIONS.md")
         for block in pages.blocks(page)
     ]
     backups = [re.split(r"pg_dump|\.backup", example) for example in examples]

@@ -61,7 +61,7 @@ def test_an_aggregate_begins_in_a_clone_and_moves_to_a_project(
     clone.mkdir()
     copy_repository(clone)
     venv = tmp_path / ".venv"
-    blocks = pages.blocks("how-to/older-installations.md")
+    blocks = pages.blocks("../OLDER-INSTALLATIONS.md")
     # tests/extended/deployment/test_rights.py runs the commands that move a Compose volume.
     begin, *move = [block for block in blocks if not block.argument.endswith("-volume")]
     with open_reader(clone, venv, DATABASE_URL=sqlite_database, **lend_environment(venv)) as reader:

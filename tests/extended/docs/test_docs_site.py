@@ -70,7 +70,7 @@ def small_project(tmp_path: Path) -> Path:
     for folder in ("docs", "tools"):
         (tmp_path / folder).mkdir()
     copy(ROOT / "tools" / "docs_hooks.py", tmp_path / "tools")  # It finds the pages beside itself.
-    for page in ("README.md", "CHANGELOG.md", "docs/index.md"):
+    for page in ("README.md", "CHANGELOG.md", "OLDER-INSTALLATIONS.md", "docs/index.md"):
         (tmp_path / page).write_text("# A page\n")
     (tmp_path / "mkdocs.yml").write_text(
         f"INHERIT: {ROOT / 'mkdocs.yml'}\nplugins: []\nnav: [README.md, CHANGELOG.md, index.md]\n"
@@ -117,12 +117,6 @@ def test_the_readme_is_the_front_page_and_its_links_lead_to_pages(site: Path) ->
     assert 'src="reference/console.png"' in front_page
     stability = (site / "reference" / "stability.html").read_text()
     assert '<a href="../CHANGELOG.html">changelog</a>' in stability
-
-
-def test_the_page_about_decisions_lists_each(site: Path) -> None:
-    names = [page.stem for page in (ROOT / "docs" / "decisions").glob("0*.md")]
-    page = (site / "decisions" / "index.html").read_text()
-    assert [name for name in names if f'href="{name}.html"' not in page] == []
 
 
 @pytest.mark.slow

@@ -8,15 +8,17 @@ from markdown.extensions.toc import slugify
 
 from persistence.tables import WORKER_TABLES
 from tests.support.pages import DOCS, ROOT, blocks
+from tests.support.project import PACKAGES
 from tools import reference
 from worker.cli import cli
 from worker.settings import read_settings
 
-LINK_TO_PAGE = re.compile(r"docs/([\w/-]+\.md)(?:#([\w-]+))?")
-FOLDERS_WITH_LINKS = ("domain", "schemas", "persistence", "worker", "deploy", "contract", "tools")
+LINK_TO_PAGE = re.compile(r"((?:docs|maintainers)/[\w/-]+\.md)(?:#([\w-]+))?")
+FOLDERS_WITH_LINKS = (*PACKAGES, "benchmarks", "contract", "deploy", "tools")
 SUFFIXES_OF_TEXT_FILES = {".py", ".md", ".html", ".toml", ".yml", ".yaml", ".json", ".sql", ".sh"}
 PAGES_WITH_PROGRAMS = [
     ROOT / "README.md",
+    ROOT / "OLDER-INSTALLATIONS.md",
     *(page for part in ("tutorial", "how-to", "reference") for page in DOCS.glob(f"{part}/*.md")),
 ]
 
@@ -29,9 +31,9 @@ def files_with_links() -> list[Path]:
 
 
 def resolves(page: str | Path, anchor: str) -> bool:
-    if not (DOCS / page).is_file():
+    if not (ROOT / page).is_file():
         return False
-    headings = re.findall(r"^#+ (.+)$", (DOCS / page).read_text(), re.MULTILINE)
+    headings = re.findall(r"^#+ (.+)$", (ROOT / page).read_text(), re.MULTILINE)
     return not anchor or anchor in {slugify(heading, "-") for heading in headings}
 
 
@@ -46,7 +48,7 @@ def test_every_link_to_the_manual_resolves():
 
 
 def test_every_link_of_a_page_outside_the_site_resolves():
-    patterns = ("*.md", "*/README.md", "examples/*/README.md", "deploy/**/*.md")
+    patterns = ("*.md", "*/README.md", "examples/*/README.md", "maintainers/**/*.md")
     links = [
         (page.parent / (target or page.name), anchor)
         for pattern in patterns
@@ -60,13 +62,12 @@ def test_every_link_of_a_page_outside_the_site_resolves():
 
 def test_the_index_lists_every_page():
     listed = set(re.findall(r"\]\(([\w/-]+\.md)\)", (DOCS / "index.md").read_text()))
-    # The pages of the Python API and the decisions have overviews of their own.
-    pages = {*DOCS.glob("*/*.md")} - {*DOCS.glob("decisions/0*.md")}
+    pages = DOCS.glob("*/*.md")  # The pages of the Python API have an overview of their own.
     assert listed == {str(page.relative_to(DOCS)) for page in pages}
 
 
 def test_the_page_of_tables_has_every_table_and_column():
-    _, *sections = (DOCS / "reference" / "tables.md").read_text().split("\n## ")
+    _, *sections = (ROOT / "maintainers" / "tables.md").read_text().split("\n## ")
     described = {}
     for section in sections:
         first_cells = re.findall(r"^\| (`.+?) \|", section, re.MULTILINE)
@@ -88,10 +89,10 @@ def test_every_block_of_the_readme_and_the_manual_has_a_marker():
 
 def test_a_changed_default_or_help_text_makes_its_page_outdated(monkeypatch):
     def outdated():
-        texts = {name: (reference.REFERENCE / name).read_text() for name in reference.PAGES}
+        texts = {name: (ROOT / name).read_text() for name in reference.PAGES}
         return [name for name, text in texts.items() if reference.render(name) != text]
 
     assert outdated() == []
     monkeypatch.setattr(cli.commands["migrate"], "help", "Another text.")
     monkeypatch.setattr(reference, "read_settings", lambda: replace(read_settings(), batch_size=7))
-    assert outdated() == ["command-line.md", "settings.md"]
+    assert outdated() == ["docs/reference/command-line.md", "docs/reference/settings.md"]
