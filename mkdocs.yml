@@ -58,93 +58,90 @@ nav:
   - Tutorial:
       - Your first project: tutorial/first-project.md
       - Run the project on your servers: tutorial/run-the-project.md
+  - Essentials:
+      - Aggregates and handlers: reference/aggregates.md
+      - Fields and columns: reference/fields.md
+      - Change a second aggregate: how-to/second-aggregate.md
+      - Deadlines and follow-ups: reference/follow-ups.md
+      - Tasks: reference/tasks.md
+      - Queries: reference/queries.md
+      - Testing: reference/testing.md
+      - Change a class that has data: how-to/change-a-class.md
+      - Deploy: how-to/deploy.md
   - All pages: index.md
   - How-to guides:
-      - Model:
+      - Existing code:
+          - Replace a hand-written consumer: how-to/adopt.md
           - Begin without an aggregate: how-to/application-service.md
-          - Set a deadline: how-to/deadline.md
-          - Change a second aggregate: how-to/second-aggregate.md
+          - Use it with FastAPI: how-to/fastapi.md
+          - Use it with Django: how-to/django.md
+      - Modelling:
           - Change two aggregates in one command: how-to/two-aggregates.md
           - Find an aggregate by another key: how-to/index-aggregate.md
           - Let the service pick the number: how-to/numbering.md
           - Wait for many tasks: how-to/many-tasks.md
           - Serve several tenants: how-to/tenants.md
-      - Read:
-          - Write a report: how-to/report.md
           - Store a list in its own table: how-to/child-rows.md
           - Keep a projection: how-to/projection.md
-      - Connect:
+          - Run a nightly job: how-to/nightly-job.md
+      - Other systems:
           - Call an HTTP API: how-to/http-call.md
           - Send a mail: how-to/mail.md
-          - Run a nightly job: how-to/nightly-job.md
           - React to a foreign event: how-to/foreign-event.md
-          - Write a component that only subscribes: how-to/only-subscribe.md
           - Ask another component: how-to/ask-another-component.md
           - Write a web API: how-to/web-api.md
-          - Call async code of your service: how-to/async-service.md
-          - Use it with Django: how-to/django.md
           - Send commands from another system: how-to/send-from-other-libraries.md
-          - Replace a hand-written consumer: how-to/adopt.md
-      - Develop:
+      - Development:
           - Add a setting: how-to/own-settings.md
           - Add logs, metrics and error reports: how-to/log-and-report-errors.md
           - Test every order of events: how-to/every-order.md
           - Write scenarios in Gherkin: how-to/gherkin.md
           - Debug a handler: how-to/debug-a-handler.md
-          - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md
-      - Operate:
-          - Deploy: how-to/deploy.md
+      - Production:
           - Use hosted servers: how-to/hosted-servers.md
           - Size a deployment: how-to/sizing.md
+          - Scale beyond one consumer: how-to/shards.md
           - Upgrade: how-to/upgrade.md
           - Back up and restore: how-to/backup-and-restore.md
           - Prepare for a database failover: how-to/database-failover.md
-          - Scale beyond one consumer: how-to/shards.md
+      - Incidents:
           - Respond to an alert: how-to/runbooks.md
-          - Find aggregates by a field: how-to/find-aggregates.md
           - Repair dead letters: how-to/dead-letters.md
           - Replace a queue: how-to/replace-a-queue.md
   - Reference:
-      - Code:
-          - Glossary: reference/glossary.md
-          - Python API:
-              - Overview: reference/api.md
-              - domain: reference/api/domain.md
-              - worker: reference/api/worker.md
-              - worker.testing: reference/api/testing.md
-              - worker.api: reference/api/operations.md
-              - schemas: reference/api/schemas.md
-              - persistence: reference/api/persistence.md
-          - Aggregates: reference/aggregates.md
-          - Fields and columns: reference/fields.md
-          - Follow-ups: reference/follow-ups.md
+      - Glossary: reference/glossary.md
+      - Python API:
+          - Overview: reference/api.md
+          - domain: reference/api/domain.md
+          - worker: reference/api/worker.md
+          - worker.testing: reference/api/testing.md
+          - worker.api: reference/api/operations.md
+          - schemas: reference/api/schemas.md
+          - persistence: reference/api/persistence.md
+      - Building blocks:
           - Reactions: reference/reactions.md
           - Listeners: reference/listeners.md
-          - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
           - Subscriptions: reference/subscriptions.md
           - Publications: reference/publications.md
           - Client: reference/client.md
           - Sending in a transaction: reference/incoming-commands.md
-          - Testing: reference/testing.md
-          - Mistakes reported at the start: reference/mistakes.md
       - Messages:
           - Wire format: reference/wire-format.md
           - Message catalogue: reference/catalog.md
           - Compatible changes: reference/compatible-changes.md
-      - Operation:
+      - Processes and settings:
+          - Processes: reference/processes.md
           - Settings: reference/settings.md
           - Command line: reference/command-line.md
           - JSON output: reference/json-output.md
-          - Waiting commands: reference/waiting-commands.md
-          - Dead letters: reference/dead-letters.md
-          - Processes: reference/processes.md
           - Security: reference/security.md
+      - Stored data:
+          - Waiting commands: reference/waiting-commands.md
           - History and missed events: reference/history.md
           - Retention: reference/retention.md
-          - Supported systems: reference/server-versions.md
-          - Stability: reference/stability.md
+          - After a restore: reference/restore.md
       - Monitoring:
           - Console: reference/console.md
           - Access to the console: reference/console-access.md
@@ -152,12 +149,11 @@ nav:
           - Doctor: reference/doctor.md
           - Metrics: reference/metrics.md
           - Logs: reference/logs.md
-          - Health checks: reference/health-checks.md
           - Traces: reference/traces.md
-      - What differs:
+      - Versions:
+          - Supported systems: reference/server-versions.md
+          - Stability: reference/stability.md
           - Between two releases: reference/two-releases.md
-          - After a restore: reference/restore.md
-          - On shards: reference/shards.md
   - Explanation:
       - Promises: explanation/promises.md
       - Reliability: explanation/reliability.md

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,7 @@ from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster, postgresql_programs
 
 USERS_SQL = ROOT / "deploy" / "postgresql" / "users.sql"
+RESTORE_SCRIPT = ROOT / "deploy" / "postgresql" / "prepare-restore.sh"
 PROJECT_COMPOSE = ROOT / "worker" / "tooling" / "scaffold" / "project" / "docker-compose.yml"
 OWNER, WORKER, READER = "component_owner", "component_worker", "component_reader"
 ADMIN = "administrator"
@@ -42,6 +44,7 @@ class Installation:
     def __init__(self, cluster: PostgreSQLCluster, folder: Path) -> None:
         self._cluster = cluster
         self._folder = folder
+        shutil.copy(RESTORE_SCRIPT, folder)
 
     def shell(self, command: str, **variables: str) -> None:
         """Run a command with PostgreSQL's client programs and the variables of the docs."""

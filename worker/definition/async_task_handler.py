@@ -22,18 +22,25 @@ class AsyncTaskHandler(BaseTaskHandler[SettingsT]):
 
     `concurrency` is the number of *places* of the class in each process. A place has an instance of
     its own, and runs one attempt at a time. So two attempts share no connection on `self`. Keep
-    a pool in a module, or create it in `lifespan`.
+    a pool in a module, or create it in `lifespan`. New attempts begin while results are being
+    stored, so a crash can repeat twice `concurrency` attempts.
 
     **Never block the loop.** Put blocking calls under `asyncio.to_thread`, also `self.queries(…)`
-    and `self.database.read(…)`. After a second, the log names the task and the line that blocks.
-    If one call blocks for 20 seconds, the process exits with 70. That counts as a crash of its
-    task, and all other attempts run again with no failure counted. But if the call belongs to no
-    running attempt, or holds the GIL, all attempts on the loop count a crash.
+    and `self.database.read(…)`. After a second, the log names the task and the line that blocks,
+    and the process claims no further coroutine until the loop goes on. If one call blocks for 20
+    seconds, the process exits with 70. That counts as a crash of its task, and all other attempts
+    run again with no failure counted. But if the call belongs to no running attempt, or holds the
+    GIL, all attempts on the loop count a crash.
+
+    Many short blocking calls in a row do harm too. Attempts whose `timeout` passes meanwhile fail,
+    even if another task has blocked. If the loop is still blocked 25 seconds after such a timeout,
+    the process exits, and the task that runs then counts a crash.
 
     **Timeouts.** An attempt that exceeds `timeout` is cancelled, and fails with `TaskTimeout`. It
     keeps its place while it resists, or while a cancelled call in `asyncio.to_thread` still runs.
     Two seconds after its timeout it is *overdue*, with the same results as an overdue thread. A
-    call in another pool of threads, such as anyio's, keeps no place.
+    call in another pool of threads, such as anyio's, keeps no place, so it may still use `self`
+    during the next attempt.
 
     **What an attempt has started and not awaited goes on,** since it may belong to a shared client.
     That includes the other calls of a failed `asyncio.gather`, so prefer `asyncio.TaskGroup`. If

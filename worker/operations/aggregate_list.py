@@ -209,4 +209,4 @@ def _advise_index(aggregate: Aggregate, filters: Filters) -> str:
     index = f"an index on {mapping.table.name} ({columns})"
     if mapping.is_foreign:
         return f"Add {index}, in the application that migrates this table."
-    return f"Add {index}. See docs/how-to/find-aggregates.md."
+    return f"Add {index}. See docs/reference/queries.md#add-an-index."

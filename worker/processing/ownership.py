@@ -98,7 +98,7 @@ def _require_own_result(component: Component, command: Command) -> None:
             f"The task has run, but its result {type(command).__qualname__} names {foreign}. If a"
             " subscription returns the task, let it return a command of that aggregate instead,"
             " whose handler starts the task. A task that runs on every shard can choose its results"
-            " by `self.owns`. See docs/reference/shards.md."
+            " by `self.owns`. See docs/how-to/shards.md."
         )
 
 

@@ -25,7 +25,6 @@ from tools.servers import server_folder
 WALLETS = 10
 OLD_QUEUE = "wallet.bookings"
 EXAMPLE = pages.ROOT / "examples" / "wallet"
-FRAGMENTS = ("joined session", "refusal")
 
 
 @pytest.fixture
@@ -106,7 +105,7 @@ def follow(reader: Reader, blocks: Iterator[pages.Block], until: str) -> pages.B
             return block
         if block.argument == "settings":
             reader.export(**dict([block.text.removeprefix("export ").strip().split("=")]))
-        elif block.argument not in FRAGMENTS:
+        elif block.argument != "refusal":  # a fragment
             reader.follow([block])
             if "pytest tests" in block.text:
                 assert "3 passed" in reader.output
@@ -142,7 +141,8 @@ def test_senders_and_subscribers_notice_neither_the_cut_over_nor_the_aggregate(
         assert rows("SELECT count(*) FROM bookings.inbox") == [(2 * WALLETS,)]
         reader.stop()
 
-        shovel = follow(reader, blocks, "shovel")
+        reader.follow([follow(reader, blocks, "check")])
+        assert "3 passed" in reader.output
         assert "No new upgrade operations detected" in reader.output
         assert "No migration is needed" in reader.output
         reader.follow([start])
@@ -150,7 +150,8 @@ def test_senders_and_subscribers_notice_neither_the_cut_over_nor_the_aggregate(
         assert rows("SELECT DISTINCT balance, version FROM wallets") == [(5, 2)]
         assert rows("SELECT id FROM bookings.dead_letters") == rows("TABLE public.inbox") == []
         reader.stop()
-        assert_shovel_moves_messages(node, outside, shovel.text)
+        shovel = pages.example("../OLDER-INSTALLATIONS.md", "shovel")
+        assert_shovel_moves_messages(node, outside, shovel)
 
 
 def assert_shovel_moves_messages(node: RabbitMQNode, outside: Outside, command: str) -> None:

@@ -16,6 +16,7 @@ from tests.support.installation import (
     OWNER,
     READER,
     RESTORE_PAGE,
+    RESTORE_SCRIPT,
     USERS_SQL,
     WORKER,
     Installation,
@@ -449,8 +450,7 @@ def test_a_restore_goes_on_without_a_setting_that_was_deleted_from_its_script(
 
     installation.shell("sed -i /log_statement/d new.sql")
     installation.execute(ADMIN, "DROP DATABASE component_new")
-    lines = pages.example(RESTORE_PAGE, "prepare-restore").splitlines()
-    (psql,) = (line for line in lines if line.startswith("psql"))
+    psql = RESTORE_SCRIPT.read_text().splitlines()[-1]
     installation.shell(psql, PGUSER=ADMIN, PGDATABASE="postgres", DATABASE_NAME="component")
     installation.run_step("restore-postgresql", ADMIN)
 

@@ -62,8 +62,8 @@ def test_an_aggregate_begins_in_a_clone_and_moves_to_a_project(
     copy_repository(clone)
     venv = tmp_path / ".venv"
     blocks = pages.blocks("../OLDER-INSTALLATIONS.md")
-    # tests/extended/deployment/test_rights.py runs the commands that move a Compose volume.
-    begin, *move = [block for block in blocks if not block.argument.endswith("-volume")]
+    # The tests in `deployment` and `adoption` run the commands for a Compose volume and a shovel.
+    begin, *move = [block for block in blocks if not block.argument.endswith(("-volume", "shovel"))]
     with open_reader(clone, venv, DATABASE_URL=sqlite_database, **lend_environment(venv)) as reader:
         reader.follow([begin])
         reader.run("cd ..")
@@ -73,19 +73,13 @@ def test_an_aggregate_begins_in_a_clone_and_moves_to_a_project(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("page", "test_file"),
-    [("deadline.md", "tests/test_deadline.py"), ("http-call.md", "tests/test_task.py")],
-)
-def test_an_example_of_the_testing_page_passes_with_the_program_that_it_names(
-    page: str, test_file: str, tmp_path: Path
-) -> None:
+def test_the_example_of_a_task_passes_with_the_program_that_it_names(tmp_path: Path) -> None:
     venv = tmp_path / ".venv"
     settings = {"PAYMENTS_URL": "unused", **lend_environment(venv)}
-    files = {**pages.files(f"how-to/{page}"), **pages.files("reference/testing.md")}
+    files = {**pages.files("how-to/http-call.md"), **pages.files("reference/testing.md")}
     with open_reader(tmp_path, venv, **settings) as reader:
         reader.run("worker init shop; cd shop; pip install -e .")
         for path, text in files.items():
             (reader.folder / path).parent.mkdir(parents=True, exist_ok=True)
             (reader.folder / path).write_text(text)
-        reader.run(f"shop new migration tables; pytest {test_file}")
+        reader.run("shop new migration tables; pytest tests/test_task.py")

@@ -1,5 +1,6 @@
 """The examples of `world.explore` fail and pass as printed."""
 
+import re
 from textwrap import dedent
 
 import pytest
@@ -10,6 +11,14 @@ from tests.support.new_project import NewProject
 PAGE = "how-to/every-order.md"
 ORDER = "shop/domain/order.py"
 MEMBERSHIP = "shop/domain/membership.py"
+TEST_OF_AN_EVENT = """
+from shop.domain.membership import Bill, Join
+from shop.fees import InvoicePaid
+
+def test_it(world):
+    world.handle(Join(membership_id="ann"))
+    world.explore(lambda: world.view("ann").paid_months == 1, {events}, results={{Bill: None}})
+"""
 
 
 def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp_path):
@@ -45,6 +54,10 @@ def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_
     commands = [pages.example(PAGE, name).removeprefix("python -m ") for name in names]
     for command in commands:
         assert "1 passed" in project.run(command)
+
+    (events,) = re.findall(r"events=\[.+?\]", pages.page_path(PAGE).read_text())
+    project.write("tests/test_event.py", TEST_OF_AN_EVENT.format(events=events))
+    assert "1 passed" in project.run("pytest tests/test_event.py -k memory")
 
     count = "        membership.dto.paid_months += 1"
     mistake = "        if membership.dto.has_left:\n            return self.unchanged()\n"

@@ -23,7 +23,6 @@ from tests.support.project import PACKAGES, ROOT, environment
 JOINED_PAGES = (
     "ask-another-component",
     "child-rows",
-    "deadline",
     "foreign-event",
     "http-call",
     "index-aggregate",
@@ -32,12 +31,9 @@ JOINED_PAGES = (
     "many-tasks",
     "nightly-job",
     "numbering",
-    "only-subscribe",
     "own-settings",
     "projection",
-    "report",
     "second-aggregate",
-    "sizing",
     "tenants",
     "two-aggregates",
 )
@@ -45,7 +41,6 @@ JOINED_PAGES = (
 # tests/extended/docs/test_web_api_page.py runs the second, which needs a broker.
 PAGES = (*JOINED_PAGES, "application-service", "web-api")
 EXAMPLES_WITH_OWN_TESTS = (
-    "smallest",
     "publisher",
     "publish",
     # tests/extended/services runs these.
@@ -53,12 +48,6 @@ EXAMPLES_WITH_OWN_TESTS = (
     "raise again",
     "stored function",
     "conftest",
-    # test_web_api_page.py runs these, as a second program.
-    "finished club/app.py",
-    "waiting route",
-    "tasks",
-    "lists",
-    "test with world",
 )
 # These test the programs of two pages against real servers, which would be too long to print.
 SERVER_TESTS = sorted(Path(__file__).parent.glob("against_*.py"))
@@ -99,12 +88,6 @@ PYPROJECT = """
 [tool.pytest.ini_options]
 addopts = "-p worker.testing -p no:cacheprovider"
 component = "shop.component"
-"""
-TEST_OF_THE_SMALLEST_SCHEDULE = """
-def test_smallest(world, capsys):
-    world.run_schedule("clean-up")
-    world.run_task(*world.tasks)
-    assert "Cleaning up" in capsys.readouterr().out
 """
 
 
@@ -157,14 +140,6 @@ def test_a_page_works_in_a_new_project(page: str, tmp_path: Path) -> None:
     assert " passed" in follow_page(page, NewProject(tmp_path))
 
 
-def test_the_smallest_schedule_runs_its_task(tmp_path: Path) -> None:
-    project = NewProject(tmp_path)
-    with (project.folder / "shop/component.py").open("a") as component:
-        component.write(pages.example("how-to/nightly-job.md", "smallest"))
-    project.write("tests/test_smallest.py", TEST_OF_THE_SMALLEST_SCHEDULE)
-    assert "1 passed" in project.run("pytest -k sqlite")
-
-
 def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:
     path = "shop/persistence/migrations/0002_fill_balances.py"
     migration: dict[str, Any] = {}
@@ -189,7 +164,7 @@ def test_every_listing_is_marked(page: str) -> None:
     assert {block.marker for block in blocks if block.language == "sh"} == {"run"}
 
 
-@pytest.mark.parametrize("page", [*PAGES, "async-service", "django", "every-order"])
+@pytest.mark.parametrize("page", [*PAGES, "django", "every-order"])
 def test_a_page_imports_only_public_names(page: str) -> None:
     source = "\n".join(
         text for path, text in listings_by_path(page).items() if path.endswith(".py")

@@ -175,10 +175,10 @@ def write_item(item):
 def test_a_key_without_a_description_is_refused(source, monkeypatch):
     monkeypatch.setitem(json_keys.SHAPES, "paint", json_keys.Shape([source]))
     with pytest.raises(ValueError, match=f"colour.*{source.__name__}"):
-        reference.render("json-output.md")
+        reference.render("docs/reference/json-output.md")
 
 
 def test_a_command_without_an_entry_is_refused(monkeypatch):
     monkeypatch.setitem(cli.commands, "paint", click.Command("paint", params=[options.JSON_OPTION]))
     with pytest.raises(ValueError, match=r"OUTPUTS.*paint"):
-        reference.render("json-output.md")
+        reference.render("docs/reference/json-output.md")

@@ -66,6 +66,12 @@ def test_the_index_lists_every_page():
     assert listed == {str(page.relative_to(DOCS)) for page in pages}
 
 
+def test_the_sidebar_has_the_order_of_the_index():
+    in_index = re.findall(r"\]\(([\w/-]+\.md)\)", (DOCS / "index.md").read_text())
+    in_sidebar = re.findall(r": (\w[\w-]*/[\w-]+\.md)$", (ROOT / "mkdocs.yml").read_text(), re.M)
+    assert list(dict.fromkeys(in_index)) == in_sidebar
+
+
 def test_the_page_of_tables_has_every_table_and_column():
     _, *sections = (ROOT / "maintainers" / "tables.md").read_text().split("\n## ")
     described = {}

@@ -121,7 +121,7 @@ def test_the_faulty_exchange_repeats_and_reorders_events_as_the_page_says(
 ) -> None:
     copy(ROOT / "examples" / "faults.py", terminals.project)
     names = "faults", "watch", "eight versions"
-    start_faults, watch, send = (pages.example(SENDING_PAGE, name) for name in names)
+    start_faults, watch, send = (pages.example("../examples/README.md", name) for name in names)
 
     faults_output = terminals.start(start_faults)
     wait_for(lambda: "Bind your queue" in faults_output(), "the faulty exchange")

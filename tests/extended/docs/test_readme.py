@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import installed, pages
+from tests.support import installed, interpreter, pages
 from tests.support.page_reader import Reader, lend_environment, names_of_its_own, open_reader
-from tests.support.project import ROOT
+from tests.support.project import ROOT, environment
 
 README = ROOT / "README.md"
-_, INSTALL, *BUILD, SEND = pages.blocks(README)
+_, _, INSTALL, *BUILD, SEND, _ = pages.blocks(README)
 
 
 @pytest.fixture
@@ -51,6 +51,27 @@ def test_the_service_works_after_a_real_installation(reader: Reader, origin: str
         requirement = f"ddd-component[project] @ git+file://.{reader.folder}"
     reader.run(INSTALL.text.replace(".[project]", requirement))
     build_and_try_the_service(reader)
+
+
+@pytest.mark.parametrize(
+    ("excerpt", "page", "path"),
+    [
+        ("service", README, "shop/component.py"),
+        ("replacement", "how-to/adopt.md", "src/bookings/component.py"),
+    ],
+)
+def test_an_excerpt_has_only_lines_of_a_tested_program(excerpt, page, path) -> None:
+    def code(listing: str) -> set[str]:
+        return {line.partition("#")[0].strip() for line in listing.splitlines()}
+
+    assert code(pages.example(README, f"excerpt of the {excerpt}")) <= code(pages.files(page)[path])
+
+
+def test_the_readme_the_tutorial_and_init_install_in_one_way(tmp_path: Path) -> None:
+    commands = INSTALL.text + BUILD[0].text
+    assert pages.example("tutorial/first-project.md", "install") == commands
+    advice = interpreter.run(["worker", "init", "shop"], environment(), tmp_path).stdout
+    assert f"`{commands.splitlines()[-1]}`" in advice
 
 
 def make_commands() -> list[str]:

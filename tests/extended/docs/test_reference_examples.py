@@ -13,12 +13,10 @@ import shutil
 import subprocess
 import sys
 from textwrap import indent
-from uuid import uuid4
 
 import pytest
 
 from tests.support import pages
-from tests.support.foreign import SentCommand, cancel
 from tests.support.new_project import NO_SERVER, NewProject
 from tests.support.project import ROOT
 from tests.support.waiting import wait_for
@@ -121,25 +119,16 @@ DEFERRING_TASK = listing("tasks", "task").replace(
     CHECK_OF_RESPONSE, indent(listing("tasks", "retry later"), " " * 8) + CHECK_OF_RESPONSE
 )
 GIVING_UP = "class Payments(TaskHandler):\n" + indent(listing("tasks", "giving up"), " " * 4)
-COROUTINE_WITH_QUERY = (
-    "import asyncio\n"
-    + listing("tasks", "coroutine").replace(
-        "response = await client.",
-        "assert not (await self.read_order(task.order_id)).is_paid; response = await self.client.",
-    )
-    + indent(listing("tasks", "query in a thread"), " " * 4)
-)
-TEST_OF_A_COROUTINE = """
-        async def send(client, request, **_):
-            assert request.url.path == "/charges" and not client.is_closed
-            return httpx.Response(200, request=request)
+COROUTINE_WITH_QUERY = """
+import asyncio
+from worker import AsyncTaskHandler
 
-        monkeypatch.setattr(httpx.AsyncClient, "send", send)
-        world.handle(Place(order_id=7))
-        world.run_task(*world.tasks)
-        world.advance()
-        assert world.view(7).is_paid
-"""
+class Payments(AsyncTaskHandler):
+    @handles(Charge)
+    async def charge(self, task):
+        return Pay(order_id=(await self.read_order(task.order_id)).id)
+
+""" + indent(listing("tasks", "query in a thread"), " " * 4)
 
 # For each topic, its listings and the body of a test.
 TOPICS = {
@@ -165,16 +154,6 @@ TOPICS = {
         (paid,) = wire.send("order.Pay", orderNumber=7)
         assert paid.type == "order.Paid"
         assert set(orders.c.keys()) == {"id", "is_paid", "version"}
-        """,
-    ),
-    "follow-ups": (
-        (*ORDER, listing("follow-ups", "deadline")),
-        """
-        for command in (Place(order_id=7), Place(order_id=8), Pay(order_id=7)):
-            world.handle(command)
-        world.advance(timedelta(minutes=30))
-        (expired,) = world.published[3:]
-        assert (expired.type, expired.body["order_id"]) == ("order.Expired", 8)
         """,
     ),
     "reactions": (
@@ -224,10 +203,14 @@ TOPICS = {
         assert [type(each.command) for each in world.follow_ups] == [Review]
         """,
     ),
-    "coroutines": ((*TASK, listing("tasks", "coroutine")), TEST_OF_A_COROUTINE),
-    "lifespan": (
-        (*TASK, COROUTINE_WITH_QUERY, listing("tasks", "lifespan")),
-        TEST_OF_A_COROUTINE + "        assert Payments.client.is_closed",
+    "coroutines": (
+        (*TASK, COROUTINE_WITH_QUERY),
+        """
+        world.handle(Place(order_id=7))
+        world.run_task(*world.tasks)
+        world.advance()
+        assert world.view(7).is_paid
+        """,
     ),
     "schedules": (
         (*TASK, RECONCILE, listing("schedules", "schedule")),
@@ -321,7 +304,7 @@ class Service:
     def run_blocks(self, page, **placeholders):
         """Run the page's commands. `--yes` stands for the reader who confirms."""
         for block in pages.commands(f"reference/{page}.md"):
-            asking = r"^(shop (waiting (now|move|cancel)|dead replay|republish|forget) [^#\n]*)"
+            asking = r"^(shop (waiting (now|move|cancel)|republish|forget) [^#\n]*)"
             for line in block.splitlines():
                 command = re.sub(asking, r"\1 --yes ", line)
                 for name, find_value in placeholders.items():
@@ -376,21 +359,6 @@ def test_the_commands_of_the_reference_succeed(service):
     service.run_blocks("waiting-commands", ID=waiting_id)
     service.run_blocks("retention")
     assert system.count("audit", "action = 'forget'") == 1
-
-
-def test_the_commands_for_dead_letters_succeed(service):
-    system = service.system
-    for order_id in (7, 8):
-        body = {"command_id": str(uuid4()), "order_id": order_id}
-        dated = SentCommand("order.Place", body, {"headers": {"x-delay": 3_600_000}})
-        system.sender().send([dated, cancel(dated)])
-    wait_for(lambda: system.count("dead_letters") == 2, "the dead letters")
-    service.run_blocks(
-        "dead-letters",
-        **{"17": lambda _: service.first("dead list")},
-        GROUP=lambda _: service.first("dead groups"),
-    )
-    wait_for(lambda: system.count("orders") == 2, "the replayed commands")
 
 
 @pytest.mark.parametrize(

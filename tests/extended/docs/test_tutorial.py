@@ -2,8 +2,10 @@
 """The pages of docs/tutorial, followed to the letter."""
 
 import ast
+import re
 from importlib import import_module
 from pathlib import Path
+from textwrap import indent
 
 import pytest
 
@@ -13,6 +15,8 @@ from tests.support.project import PACKAGES
 
 INSTALL, *FIRST_PART = pages.blocks("tutorial/first-project.md")
 SECOND_PART = pages.blocks("tutorial/run-the-project.md")
+_, _, _, *README_SERVICE, _ = pages.blocks("../README.md")
+(REMOVE_SEATS,) = re.findall("`(rm .+?)`", pages.page_path("tutorial/first-project.md").read_text())
 PUBLIC_MODULES = ("domain", "schemas", "persistence", "worker", "worker.testing")
 
 
@@ -40,14 +44,18 @@ def private_imports(project: Path) -> list[str]:
 def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
     amqp_url: str, postgresql_database: str, tmp_path: Path
 ) -> None:
-    """Follow both parts. Only the installation is replaced, by a faster one."""
+    """Follow both parts, in the project of the README, whose own test installs the framework."""
     assert INSTALL.argument == "install"
-    venv = tmp_path / ".venv"
+    venv = tmp_path / "venv"
+    (tmp_path / "clone").mkdir()
     settings = {"AMQP_URL": amqp_url, **lend_environment(venv)}
     with (
         names_of_its_own(amqp_url) as name,
-        open_reader(tmp_path, venv, COMPONENT_NAME=name, **settings) as reader,
+        open_reader(tmp_path / "clone", venv, COMPONENT_NAME=name, **settings) as reader,
     ):
+        reader.follow(README_SERVICE)
+        reader.stop()
+        reader.run(REMOVE_SEATS)
         reader.follow(FIRST_PART)
         reader.stop()
         reader.export(DATABASE_URL=postgresql_database)
@@ -55,9 +63,11 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
 
         reader.follow(pages.blocks("how-to/gherkin.md"))
         assert "6 passed" in reader.output
-        path = "tests/test_messages.py"
-        (reader.folder / path).write_text(pages.files("reference/testing.md")[path])
-        reader.run(f"pytest {path} -k sqlite")
+        for path in ("tests/test_messages.py", "tests/test_deadline.py"):
+            (reader.folder / path).write_text(pages.files("reference/testing.md")[path])
+            reader.run(f"pytest {path} -k sqlite")
+        deadline = indent(pages.example("reference/follow-ups.md", "deadline"), " " * 4)
+        assert deadline.rstrip() in (reader.folder / "shop/domain/order.py").read_text()
     assert private_imports(tmp_path / "shop") == []
 
 
@@ -67,11 +77,11 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
 def test_the_first_part_works_from_a_fresh_clone(amqp_url: str, tmp_path: Path) -> None:
     source = installed.repository(tmp_path)
     installed.run(tmp_path, "git", "clone", "--quiet", str(source), "clone")
-    venv = tmp_path / "tutorial" / ".venv"
+    venv = tmp_path / "venv"
     settings = {"AMQP_URL": amqp_url, "GIT_ALLOW_PROTOCOL": "file"}
     with (
         names_of_its_own(amqp_url) as name,
         open_reader(tmp_path / "clone", venv, COMPONENT_NAME=name, **settings) as reader,
     ):
         reader.follow([INSTALL, *FIRST_PART])
-    assert private_imports(tmp_path / "tutorial" / "shop") == []
+    assert private_imports(tmp_path / "shop") == []

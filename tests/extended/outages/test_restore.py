@@ -19,6 +19,7 @@ from persistence.engine.database import Database
 from tests.sample import with_deadlines, with_paid_tickets
 from tests.support import pages
 from tests.support.foreign import SentCommand, Subscriber, create, update
+from tests.support.installation import RESTORE_SCRIPT
 from tests.support.postgresql import PostgreSQLServer, connect
 from tests.support.system import DEFAULT_AGGREGATES, ROOT, System, running_system
 from tests.support.waiting import wait_for
@@ -224,6 +225,7 @@ def _restore(system: System) -> None:
         "PGDATABASE": "postgres",
         "DATABASE_NAME": str(url.database),
     }
+    shutil.copy(RESTORE_SCRIPT, system.folder)
     for step in ("prepare-restore", "restore-postgresql"):
         _run(pages.example(PAGE, step), system.folder, **variables)
 

@@ -18,7 +18,6 @@ def book_and_commit(session, wallet_id, cents):
     wallet = session.get_one(Wallet, wallet_id)
     wallet.balance += cents
     session.commit()
-    return wallet.balance
 
 class Order(Wallets):
     @message
@@ -29,8 +28,7 @@ class Order(Wallets):
     def book(self, command: Book) -> Change:
 {joined}
         wallet = self.session.get_one(Wallet, command.wallet_id)
-        assert wallet.balance == balance
-        return self.refuse(command) if balance < 0 else self.done(self.Paid())
+        return self.refuse(command) if wallet.balance < 0 else self.done(self.Paid())
 
 {refusal}
 
@@ -70,7 +68,7 @@ def test_the_listings_work_together(tmp_path):
     project = copytree(ROOT / "examples" / "wallet", tmp_path / "wallet")
     component = project / "src" / "bookings" / "component.py"
     parts = FURTHER_PARTS.format(
-        joined=indent(pages.example(ADOPTION, "joined session"), 8 * " "),
+        joined=indent(pages.example("how-to/application-service.md", "joined session"), 8 * " "),
         refusal=indent(pages.example(ADOPTION, "refusal"), 4 * " "),
         answer=pages.example(REFERENCE, "answer"),
         reaction=pages.example(REFERENCE, "reaction"),

@@ -301,7 +301,7 @@ def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterato
     except (CatalogueError, MappingError) as error:
         sentence = f"The component's definition is invalid. Error: {str(error).rstrip('.')}."
         yield SETTINGS_CHECK_SUBJECT.wrong(
-            "invalid-definition", sentence, "Correct the code. See docs/reference/mistakes.md."
+            "invalid-definition", sentence, "Correct the code. See docs/how-to/debug-a-handler.md."
         )
     else:
         report.component = component
