@@ -8,12 +8,17 @@ import click
 from rich.console import Console
 from rich.text import Text
 
+from persistence.aggregates.reference import (
+    AGGREGATE_ID_HEADER,
+    AGGREGATE_TYPE_HEADER,
+    AGGREGATE_VERSION_HEADER,
+)
 from persistence.config.project import cli_program_name
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage
-from worker.cli.watch import print_event
-from worker.operations.drafts import CommandDraft
-from worker.operations.events import describe_message
+from worker.cli import printing
+from worker.operations.drafts import CommandDraft, parse_json_or_keep_text
+from worker.operations.events import describe_message, summarise_event_body
 from worker.operations.sending import QUEUE_FULL_MESSAGE, is_rejection_or_failure
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.showing import escape_line, json_text
@@ -116,14 +121,32 @@ class SendResultPrinter:
                 _print_line_to_stderr(
                     f"line {command.line}: {outcome.type} {body['code']}: {body['reason']}"
                 )
+        elif outcome and printing.is_human_output():
+            print_outcome(outcome, command.command_id)
         elif outcome:
-            print_event(outcome)
+            click.echo(json_text(describe_message(outcome)))
         else:
             click.echo(json_text(command.content))
 
     def _report_failed_input_line(self, line_number: int, reason: str) -> None:
         self.failure_count += 1
         _print_line_to_stderr(f"line {line_number}: {reason}")
+
+
+def print_outcome(outcome: ReceivedMessage, command_id: str) -> None:
+    """Print an outcome for a person: its type and aggregate, and a line for each of its fields."""
+    headers = outcome.headers
+    heading = Text.assemble((escape_line(outcome.type or "-"), "bold"))
+    if AGGREGATE_ID_HEADER in headers:
+        aggregate = f"{headers.get(AGGREGATE_TYPE_HEADER)} {headers[AGGREGATE_ID_HEADER]}"
+        heading.append(escape_line(f" of {aggregate}"))
+    if AGGREGATE_VERSION_HEADER in headers:
+        heading.append(escape_line(f", v{headers[AGGREGATE_VERSION_HEADER]}"))
+    printing.console.print(heading, soft_wrap=True)
+    body = parse_json_or_keep_text(outcome.body)
+    for name, text in summarise_event_body(body, headers):
+        printing.console.print(Text(escape_line(f"  {name}: {text}")), soft_wrap=True)
+    printing.console.print(Text(f"  command_id: {command_id}", "dim"), soft_wrap=True)
 
 
 def _print_line_to_stderr(text: str) -> None:

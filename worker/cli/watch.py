@@ -55,7 +55,7 @@ def watch_events(
 
 
 def print_event(event: ReceivedMessage) -> None:
-    """Print an event or an outcome on one line: formatted on a terminal, and otherwise as JSON."""
+    """Print an event on one line: formatted on a terminal, and otherwise as JSON."""
     if not printing.is_human_output():
         click.echo(json_text(describe_message(event)))
         return

@@ -4,19 +4,21 @@ import json
 import os
 import shutil
 from collections.abc import Callable, Iterator
+from io import StringIO
 from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
 import pytest
 from click.testing import Result
+from rich.console import Console
 
 from tests.support.command_line import worker
 from tests.support.foreign import SentCommand
 from tests.support.system import System, running_system
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.cli import sending
+from worker.cli import printing, sending
 from worker.operations import sending as sender
 
 
@@ -293,3 +295,28 @@ def test_the_outcome_comes_also_to_who_is_known_by_another_name(running, send, m
     monkeypatch.setattr(Broker, "user", "the-name-in-the-url")
     result = send(running, "thing.Create", "--wait")
     assert json.loads(result.stdout)["type"] == "thing.Created"
+
+
+def test_a_terminal_shows_an_outcome_in_short_lines(running, send, monkeypatch):
+    screen = StringIO()
+    terminal = Console(file=screen, force_terminal=True, color_system=None)
+    monkeypatch.setattr(printing, "console", terminal)
+    thing, first, second = uuid4(), uuid4(), uuid4()
+    send(running, "thing.Create", f"thing_id={thing}", "--wait")
+    screen.seek(0)
+    screen.truncate()
+    update = ("thing.UpdateValue", "value=[red]\x1b[2J", "--wait")
+    send(running, *update, f"thing_id={thing}", f"command_id={first}")
+    assert send(running, *update, f"thing_id={uuid4()}", f"command_id={second}").exit_code == 1
+    lines = screen.getvalue().splitlines()
+    assert lines[:3] == [
+        f"thing.Updated of thing {thing}, v2",
+        "  value: [red]\\x1b[2J",
+        f"  command_id: {first}",
+    ]
+    assert lines[3:6] == [
+        "CommandRejected",
+        "  command_type: thing.UpdateValue",
+        "  code: not-found",
+    ]
+    assert lines[6].startswith("  reason: ")

@@ -205,7 +205,8 @@ def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
     """Run a `worker` subcommand, such as `migrate`, in a subprocess, and return its stdout.
 
     Raises:
-        ServerFailed: The command timed out, or failed. The message is its last line of errors.
+        ServerFailed: The command failed. The message is its last line of errors.
+        CommandTimeout: The command took too long, and was killed.
     """
     command_name = arguments[0]
     try:
@@ -218,7 +219,7 @@ def run_worker_command(environment: Mapping[str, str], *arguments: str) -> str:
             check=False,
         )
     except subprocess.TimeoutExpired:
-        raise ServerFailed(
+        raise CommandTimeout(
             f"`{command_name}` timed out after {WORKER_COMMAND_TIMEOUT_SECONDS} seconds."
         ) from None
     if result.returncode == 0:
@@ -240,3 +241,7 @@ def start_worker_process(
 
 class ServerFailed(UserError):
     """A server could not be started, or a child process has failed. The message has the reason."""
+
+
+class CommandTimeout(ServerFailed):
+    """A `worker` subcommand has not ended in time."""

@@ -12,12 +12,12 @@ from rich.console import RenderableType
 from rich.text import Text
 from watchfiles import PythonFilter, watch
 
-from persistence.config.project import project_package_name
+from persistence.config.project import cli_program_name, project_package_name
 from persistence.engine.errors import PersistenceError
 from persistence.schema.history import applied_revisions
 from worker.settings import read_settings
 from worker.tooling.dev import processes
-from worker.tooling.dev.processes import ServerFailed, ServerProcess
+from worker.tooling.dev.processes import CommandTimeout, ServerFailed, ServerProcess
 from worker.tooling.dev.progress import dev_terminal_output, show_progress_spinner
 
 # In a clone of the repository, these packages are watched. In a project, only its own package is.
@@ -111,7 +111,8 @@ class CodeChangeReloader:
                     raise
                 dev_terminal_output.print(Text.assemble(("✗ ", "red"), str(error)))
                 if self._worker is not None:
-                    dev_terminal_output.print("[dim]The previous code keeps running.[/]")
+                    dev_terminal_output.print("The previous code keeps running.")
+                dev_terminal_output.print("[dim]Save a Python file to try again.[/]")
                 saved_during_start = set()
                 # The cause may be a migration that the user has to apply by hand.
                 changes = self._wait_for_reason_to_restart(
@@ -139,7 +140,7 @@ class CodeChangeReloader:
         with show_progress_spinner(
             dev_terminal_output, "Checking the code and migrating the database"
         ):
-            trial_output = processes.run_worker_command(self._worker_environment, "dev", "--trial")
+            trial_output = self._check_and_migrate()
         readiness_urls = list(self._readiness_urls)
         if processes.HAS_TASK_HANDLERS_LINE in trial_output:
             readiness_urls.append(self._task_readiness_url)
@@ -157,6 +158,18 @@ class CodeChangeReloader:
             dev_terminal_output.print(self._unprinted_welcome)
             self._unprinted_welcome = None
         return set()
+
+    def _check_and_migrate(self) -> str:
+        """Import the saved code in a child process, migrate with it, and return its output."""
+        try:
+            return processes.run_worker_command(self._worker_environment, "dev", "--trial")
+        except CommandTimeout:
+            raise ServerFailed(
+                "Checking the code and migrating the database took over"
+                f" {processes.WORKER_COMMAND_TIMEOUT_SECONDS} seconds. Look for code that waits"
+                " when it is imported, or for an open transaction that holds up a migration. If a"
+                f" migration is only slow, run `{cli_program_name()} migrate`, which has no limit."
+            ) from None
 
     def _wait_until_ready_or_file_saved(self, readiness_urls: Sequence[str]) -> set[str]:
         """Wait until the worker is ready. If files are saved first, return their names at once."""

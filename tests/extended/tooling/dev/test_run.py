@@ -119,6 +119,24 @@ def test_what_runs_goes_on_where_a_saved_file_is_wrong(monkeypatch, capsys):
     assert "✗ a.py, line 3: No.\nThe previous code keeps running.\n" in capsys.readouterr().out
 
 
+def test_a_restart_that_times_out_says_what_to_do(monkeypatch, capsys):
+    run_for_real = processes.run_worker_command
+
+    def hang_from_now_on():
+        hanging = (PYTHON, "-c", "import time; time.sleep(60)")
+        monkeypatch.setattr(processes, "WORKER_COMMAND_LINE", hanging)
+        monkeypatch.setattr(processes, "WORKER_COMMAND_TIMEOUT_SECONDS", 0.1)
+        monkeypatch.setattr(processes, "run_worker_command", run_for_real)
+        return {"a.py"}
+
+    system = FakeSystem(monkeypatch, [set(), hang_from_now_on, set()])
+    system.keep_running()
+    assert system.calls == [*BEGIN, *END]
+    output = " ".join(capsys.readouterr().out.split())
+    assert "took over 0.1 seconds. Look for code that waits when it is imported" in output
+    assert "The previous code keeps running. Save a Python file to try again." in output
+
+
 def test_what_is_only_starting_does_not_read_a_file_that_is_saved_meanwhile(monkeypatch, capsys):
     changes = [set(), {"a.py"}, set(), {"a.py"}, set()]
     system = FakeSystem(monkeypatch, changes, trials=[None, "No."], ready=[False, True])
