@@ -53,12 +53,17 @@ def mask_variable_parts_of_reason(reason: str) -> str:
 
 def innermost_project_frame(traceback: str) -> re.Match[str] | None:
     """Find the innermost frame of a traceback text that is project code, not a library."""
-    frames = [
-        frame
-        for frame in _TRACEBACK_FRAME_PATTERN.finditer(traceback)
-        if not _LIBRARY_PATH_PATTERN.search(frame[1])
-    ]
+    frames = frames_outside_libraries(traceback)
     return frames[-1] if frames else None
+
+
+def frames_outside_libraries(traceback: str) -> list[re.Match[str]]:
+    """Find the frames of a traceback text that are in no library, the outermost first.
+
+    Each match has the groups path and function.
+    """
+    frames = _TRACEBACK_FRAME_PATTERN.finditer(traceback)
+    return [frame for frame in frames if not _LIBRARY_PATH_PATTERN.search(frame[1])]
 
 
 ERROR_SAMPLE_SIZE = 200  # the most frequent error is taken from this many rows

@@ -6,7 +6,11 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE, PUBLICATION_PROPERTY
+from persistence.dead_letters.store import (
+    DEAD_LETTER_KIND_REUSED_ID,
+    DEAD_LETTER_KIND_UNSENDABLE,
+    PUBLICATION_PROPERTY,
+)
 from persistence.engine.database import Database
 from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages, without_index
 from persistence.engine.queries import ColumnInListCondition
@@ -21,8 +25,6 @@ from persistence.search.personal_data import (
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.reports.erasure import redact_error_headers
-
-_KIND_OF_REUSED_ID = "command-id-reused"  # Such a message is not the command that has its id.
 
 
 class _DeadMessages(DeletableData):
@@ -113,7 +115,7 @@ def is_letter_of_commands(
     query = sa.select(columns.id).where(
         without_index(columns.component) == component_name,
         ColumnInListCondition(columns.command_id),
-        columns.kind != _KIND_OF_REUSED_ID,
+        columns.kind != DEAD_LETTER_KIND_REUSED_ID,
     )
     letter_ids = [row.id for page in read_by_ids(database, query, command_ids) for row in page]
     return build_id_in_list_condition(database.engine.dialect, columns.id, letter_ids)

@@ -13,6 +13,8 @@ from persistence.dead_letters.selection import (
     SelectedDeadLetters,
 )
 from persistence.dead_letters.store import (
+    DEAD_LETTER_KIND_CANCELLED,
+    DEAD_LETTER_KIND_REUSED_ID,
     TRUNCATED_BODY_BYTES,
     DeadLetterView,
     dead_letter_view_from_row,
@@ -234,6 +236,16 @@ def select_latest_cause(command_id: sa.ColumnElement[Any]) -> sa.Select[Any]:
         .order_by(dead_letters.c.id.desc())
         .limit(1)
     )
+
+
+def select_letters_of_failed_commands() -> sa.Select[Any]:
+    """Build the query for `id` and `command_id` of dead letters, the newest first.
+
+    It leaves out cancelled commands, and messages that have reused the id of another command.
+    """
+    query = select_filtered_by_component(dead_letters, dead_letters.c.id, dead_letters.c.command_id)
+    other_kinds = (DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REUSED_ID)
+    return query.where(dead_letters.c.kind.not_in(other_kinds)).order_by(dead_letters.c.id.desc())
 
 
 def select_dead_letters_of_types(types: Collection[str]) -> sa.Select[Any]:

@@ -23,6 +23,7 @@ TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, 
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
 DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
+DEAD_LETTER_KIND_REUSED_ID = "command-id-reused"  # Such a message is not the command with its id.
 DEAD_LETTER_KIND_WRONG_SHARD = "wrong-shard"  # the kind of commands that were routed wrongly
 
 # The property of an unsendable publication that holds its destination and its own properties.
@@ -42,7 +43,7 @@ DEAD_LETTER_KINDS = {
     DEAD_LETTER_KIND_CANCELLED: "The command was cancelled while it waited.",
     "crash": "The process died each time that it handled the command.",
     DEAD_LETTER_KIND_WRONG_SHARD: "The command names an aggregate of another shard.",
-    "command-id-reused": (
+    DEAD_LETTER_KIND_REUSED_ID: (
         "An earlier command had the same command_id and other content. Only the sender gets this"
         " outcome."
     ),

@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, without_index
+from persistence.engine.queries import select_filtered_by_component
 from persistence.inbox.encoding import Subject
 from persistence.inbox.reader import (
     SELECT_INBOX_ENTRIES,
@@ -17,7 +18,7 @@ from persistence.inbox.reader import (
     decode_history_row,
     select_newest_first,
 )
-from persistence.inbox.results import APPLIED, RETRYING
+from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import IS_LISTED_ENTRY
 from persistence.tables import ENDED_COMMAND_SQL, UNTYPED_COMMAND_SQL, further_subjects, inbox
 
@@ -123,3 +124,14 @@ class HistoryReader:
 
     def _fetch(self, query: sa.Select[Any]) -> list[HistoryRow]:
         return [decode_history_row(row) for row in self._database.read_by_index(query)]
+
+
+def select_subject_of_unapplied(
+    command_id: sa.ColumnElement[Any], aggregate_type: str
+) -> sa.Select[Any]:
+    """Build the subquery for the aggregate id of a failed or rejected command of this kind."""
+    return select_filtered_by_component(inbox, inbox.c.subject_id).where(
+        inbox.c.command_id == command_id,
+        inbox.c.status.in_([FAILED, REJECTED]),
+        inbox.c.subject_type == aggregate_type,
+    )

@@ -134,7 +134,7 @@ def _print_doctor_report_as_text(
     report: DoctorReport, missing_by_format: dict[str, str], *, lists_all: bool
 ) -> None:
     """Print the problems, and the areas without any. In a pipe, each problem is one line."""
-    for finding in report.findings:
+    for finding in report.distinct_findings:
         if finding.state != FINDING_OK and printing.console.is_terminal:
             print_problem(finding)
         elif finding.state != FINDING_OK or lists_all:

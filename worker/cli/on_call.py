@@ -87,7 +87,7 @@ def show_handover(since: PastTime | None) -> None:
 def _print_current_problems() -> None:
     """Run the checks of `doctor`, and print each finding that is not `ok`."""
     report = examine(load_settings_and_logging())
-    problems = [finding for finding in report.findings if finding.state != FINDING_OK]
+    problems = [each for each in report.distinct_findings if each.state != FINDING_OK]
     printing.console.print("Current problems:" if problems else "No current problems.\n")
     for problem in problems:
         print_problem(problem)

@@ -2,7 +2,7 @@
 
 The colours come from the doctor's findings. Only a trouble that a process reports is amber without.
 A figure is red if a finding about it is `wrong`, amber if one is `warning` or `unknown`, and
-otherwise green.
+otherwise green. But a zero is never red: it would only repeat the verdict above it.
 """
 
 from collections.abc import Mapping, Sequence
@@ -25,6 +25,7 @@ from worker.runtime.units import format_duration, format_estimate
 UNKNOWN = "unknown"
 MIN_MENTIONED_DELAY_SECONDS = 5
 
+_ZEROS = ("0", "0.0")
 _DATABASE_UNREADABLE = "The database cannot be read."
 _BACKLOG_TITLES = (
     "Commands per second",
@@ -112,7 +113,7 @@ def _add_colour(tile: Tile, findings: Findings) -> Tile:
     # An aborted check may have missed a problem of any tile.
     problems = _select_problems(findings, (*CODES_BY_TITLE[tile.title], "checks-aborted"))
     if any(problem["state"] == FINDING_WRONG for problem in problems):
-        return tile._replace(colour="bad")
+        return tile if tile.value in _ZEROS else tile._replace(colour="bad")
     if problems:
         return tile._replace(colour="warm")
     return tile if tile.value == UNKNOWN or tile.colour else tile._replace(colour="good")
@@ -241,6 +242,8 @@ def _consumer_tile(sample: MetricsSample) -> Tile:
     if sample.consumers is None and not consumers:
         return Tile("Consumers", UNKNOWN, "The command queue cannot be read.")
     count = len(consumers) or sample.consumers
+    if not count:
+        return Tile("Consumers", "not running", _how_to_start(), "/processes")
     troubled = [consumer for consumer in consumers if consumer.trouble]
     if troubled:
         active = [consumer for consumer in troubled if consumer.is_active]
@@ -248,7 +251,7 @@ def _consumer_tile(sample: MetricsSample) -> Tile:
     elif consumers:
         detail = describe_consumer_states(consumers)
     else:
-        detail = "" if count else _how_to_start()
+        detail = ""
     return Tile("Consumers", str(count), detail, "/processes", "warm" if troubled else "")
 
 

@@ -2,18 +2,20 @@
 
 import json
 import re
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
+from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
-from persistence.fingerprint import innermost_project_frame
+from worker.console.tracebacks import split_traceback
 from worker.operations.command_view import aggregate_page_url, describe_outcome
+from worker.operations.doctor.findings import FINDING_OK, redundant_codes
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.doctor.stalls import describe_lock_holders
 from worker.runtime.showing import (
-    escape_multiline,
     format_with_secrets_masked,
     json_text,
     pretty_json,
@@ -49,17 +51,26 @@ def format_state_value(value: object) -> str:
     return format_with_secrets_masked(json.loads(text) if text.startswith('"') else text)
 
 
-def split_at_project_frame(traceback: str) -> list[str]:
-    """Split a traceback around its last frame in the project's code, so that it can be highlighted.
+def tabulate_state_value(value: object) -> list[dict[str, Any]]:
+    """Return the rows of a list of objects that have the same fields. Other values have none."""
+    try:
+        text = json_text(value)
+    except (TypeError, ValueError):
+        return []
+    # A secret is recognized by the name before it, which a table would put elsewhere.
+    if mask_secrets(text) != text:
+        return []
+    items = json.loads(text)
+    if not isinstance(items, list) or not all(isinstance(item, dict) and item for item in items):
+        return []
+    return items if len({tuple(item) for item in items}) == 1 else []
 
-    Return the text before the frame, the frame, and the text after it, all without secrets.
-    """
-    parts = (traceback, "", "")
-    frame_match = innermost_project_frame(traceback)
-    if frame_match:
-        location_and_source = traceback[frame_match.start() :].split("\n", 2)[:2]
-        parts = traceback.rpartition("\n".join(location_and_source))
-    return [escape_multiline(mask_secrets(part)) for part in parts]
+
+def select_distinct_problems(findings: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Return the findings that are not `ok`, without those that only repeat others."""
+    redundant = redundant_codes(finding["code"] for finding in findings)
+    problems = (finding for finding in findings if finding["state"] != FINDING_OK)
+    return [problem for problem in problems if problem["code"] not in redundant]
 
 
 def format_time_ago(time: datetime) -> str:
@@ -79,6 +90,7 @@ def format_time_until(time: datetime) -> str:
 
 
 JINJA_ENVIRONMENT = create_template_environment("worker.console")
+JINJA_ENVIRONMENT.tests["datetime"] = lambda value: isinstance(value, datetime)
 JINJA_ENVIRONMENT.globals["program"] = cli_program_name
 JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
 # The names are spelled out, so that renaming a function cannot break a template.
@@ -87,13 +99,15 @@ JINJA_ENVIRONMENT.filters.update(
         "abbreviate_uuid": abbreviate_uuid,
         "consumer_states": describe_consumer_states,
         "count_of": format_count_with_noun,
+        "distinct_problems": select_distinct_problems,
         "duration": format_duration,
         "json_text": json_text,
         "lock_holders": describe_lock_holders,
         "outcome": describe_outcome,
         "pretty_json": pretty_json,
         "printable": format_with_secrets_masked,
-        "split_at_project_frame": split_at_project_frame,
+        "split_traceback": split_traceback,
+        "state_table": tabulate_state_value,
         "state_value": format_state_value,
         "time_ago": format_time_ago,
         "time_until": format_time_until,

@@ -4,18 +4,23 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from uuid import UUID
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
+from persistence.inbox.reader import CommandReader
 from persistence.processes import reports
+from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FROM_SENDER
 from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
 from persistence.waiting.tasks.pauses import read_paused_types
 from worker.component import Component
+from worker.operations.aggregate_lookup import possible_aggregates
 from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter
+from worker.operations.mentions import only_aggregate_named_by_task
 from worker.runtime.units import format_count_with_noun
 
 NO_TASK_PROCESS_NOTICE = "No task process is running."
@@ -95,3 +100,15 @@ def cancelled_tasks_notice(count: int) -> str:
         f"This includes {format_count_with_noun(count, 'task')} whose work may have been done."
         " Cancelling neither stops a running attempt nor undoes it."
     )
+
+
+def find_subject_of_task(
+    component: Component, database: Database, letter: DeadLetterView
+) -> AggregateReference | None:
+    """Return the aggregate whose history shows the dead letter of a task, if there is one."""
+    commands = CommandReader(database, component.settings.component_name)
+    row = commands.find(letter.command_id) if letter.command_id else None
+    if row is None or row.subject is None:  # A dead letter can outlive its row in the inbox.
+        stored = StoredCommand(letter.body, letter.properties)
+        return only_aggregate_named_by_task(component, stored)
+    return next(iter(possible_aggregates(component, row.subject.id, row.subject.type)), None)

@@ -51,6 +51,15 @@ def test_all_lists_each_finding_as_one_line_with_the_way_out(mock_findings):
     assert result.exit_code == 1
 
 
+def test_only_json_has_the_total_of_dead_letters_beside_their_causes(mock_findings):
+    total = BACKLOG_CHECK_SUBJECT.warning("dead-letters", "In all.", "")
+    mock_findings(BACKLOG_CHECK_SUBJECT.warning("dead-letter-cause", "A cause.", ""), total)
+    assert doctor().output.splitlines() == ["warning  work       A cause.", "1 warning."]
+    assert len(json.loads(doctor("--json").output)["findings"]) == 2
+    mock_findings(total)
+    assert doctor().output.splitlines() == ["warning  work       In all.", "1 warning."]
+
+
 def test_a_pipe_gets_each_problem_whole_and_one_line_for_the_rest(mock_findings):
     facts = "Ready: 3. " * 30
     mock_findings(

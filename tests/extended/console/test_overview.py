@@ -106,6 +106,25 @@ def test_new_dead_letters_are_amber_and_lead_to_their_cause(at_work, sqlite, ver
     assert verdict()[0] == "good"
 
 
+def test_each_cause_gets_one_warning_that_counts_all_dead_letters(at_work, sqlite, verdict):
+    for body, message_type in ((wrong(), "thing.UpdateValue"), (b"{", CREATE), ({}, "no.Such")):
+        store_dead_letter(sqlite, body, message_type)
+    sentence = verdict()[1]
+    assert "1 of 3 dead letters has this cause." in sentence
+    assert "2 more findings" in sentence
+    assert "lists all causes" not in sentence
+    with console(sqlite) as client, client:
+        wait_for(lambda: client.get("/").json()["now"], "a look")
+        codes = [each["code"] for each in client.get("/").json()["findings"]]
+        for path in ("/doctor", "/handover"):
+            page = client.get(path, headers={"accept": "text/html"}).text
+            assert page.count("1 of 3 dead letters") == 3
+            assert "By kind" not in page
+    assert (codes.count("dead-letter-cause"), codes.count("dead-letters")) == (3, 1)
+    store_dead_letter(sqlite, wrong(), "no.Other")
+    assert "dead groups lists all causes" in verdict()[1]
+
+
 def test_commands_that_fail_and_are_tried_again_are_amber_however_many(at_work, sqlite, verdict):
     def fail(command: object) -> None:
         raise RuntimeError("a bug")

@@ -2,12 +2,14 @@
 
 import fnmatch
 import re
+from collections import Counter
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from persistence.processes.reports import store_status_report
+from persistence.waiting.reports.states import WaitState
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.doctor import CODES, DOCTOR_FOLDER, codes_in
 from tests.support.overview import read_tiles
@@ -123,7 +125,10 @@ def colours(client) -> dict[str, str]:
 )
 def test_only_the_worst_of_its_findings_colours_a_tile(sampled, states, colour):
     client, sampler = sampled
-    sampler.latest.work = replace(sampler.latest.work, oldest_event=600, failing=99, alerting=9)
+    retrying = Counter({WaitState.RETRYING: 99})
+    sampler.latest.work = replace(
+        sampler.latest.work, oldest_event=600, failing=99, alerting=9, commands=retrying
+    )
     sampler.findings = [CheckFinding("commands-overdue", "work", each, "Late.") for each in states]
     shown = colours(client)
     assert shown.pop("Retrying or blocked") == colour
@@ -135,7 +140,7 @@ def test_no_tile_is_green_after_an_aborted_check(sampled, monkeypatch):
     client, sampler = sampled
     monkeypatch.setattr("worker.operations.doctor.work.read_consumer_progress", lambda *_: 1 // 0)
     sampler.take_sample()
-    assert set(colours(client).values()) == {"warm", "bad"}
+    assert set(colours(client).values()) == {"", "warm", "bad"}
 
 
 def test_the_sampler_runs_the_checks_that_colour_the_tiles(sqlite, sampled):
@@ -152,6 +157,16 @@ def test_the_sampler_runs_the_checks_that_colour_the_tiles(sqlite, sampled):
         "Consumers": "bad",
         "Relay": "bad",
     }
+
+
+def test_no_zero_is_red_while_the_worker_is_stopped(sampled):
+    client, sampler = sampled
+    sampler.latest.consumers = 0
+    sampler.findings = [CheckFinding("no-consumer", "processes", "wrong", "No consumer.")]
+    shown = read_tiles(client.get("/", headers=HTML).text)
+    red = {title: tile.value for title, tile in shown.items() if tile.colour == "bad"}
+    assert red == {"Consumers": "not running"}
+    assert shown["Commands per second"].colour == ""
 
 
 def test_the_tiles_name_only_codes_that_exist():

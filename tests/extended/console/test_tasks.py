@@ -275,6 +275,19 @@ def test_cancelling_correcting_and_replaying_say_that_the_work_may_have_been_don
 
 
 @on_sqlite
+def test_the_dead_letter_of_a_task_leads_to_its_aggregate(shop):
+    shop.book(1)
+    shop.client.post("/waiting/cancel", data={"all": "1", "count": "1"})
+    (letter,) = shop.client.get("/letters").json()["letters"]
+    link = '<a href="/aggregate?type=booking&amp;id=0">'
+    shop.database.write(dead_letters.update().values(body=b"{}"))  # So the task names none.
+    assert link in shop.page(f"/letters/{letter['id']}")
+    shop.database.write(dead_letters.update().values(body=letter["body"].encode()))
+    shop.database.write(inbox.delete())
+    assert link in shop.page(f"/letters/{letter['id']}")
+
+
+@on_sqlite
 def test_the_doctor_counts_the_tasks_and_names_the_next_run(shop):
     shop.book(2)
     findings = shop.client.get("/doctor").json()["findings"]

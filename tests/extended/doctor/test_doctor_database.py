@@ -183,7 +183,7 @@ def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
             connection.execute(insert(dead_letters), {**letter, "kind": "failed", "type": "a.B"})
     DeadLetterGroups(database, who.component_name).say("f2", on_hold=True)
     finding = only_finding(
-        diagnosed(who, "dead-letter-cause", "2 dead letters", "Kind: failed. Type: a.B")
+        diagnosed(who, "dead-letter-cause", "2 of 3 dead letters", "Kind: failed. Type: a.B")
     )
     assert "dead replay --group f1" in finding.remedy
     assert diagnosed(who, "dead-letter-cause", "f2") == []

@@ -258,6 +258,12 @@ def test_a_user_without_bodies_learns_nothing(client, database):
 
 
 @on_sqlite
+def test_the_page_shows_a_time_to_the_second(client, database):
+    store(database, members, 1, seen_at=NOON.replace(microsecond=123456))
+    assert ">2027-01-31 12:00:00+00:00</time>" in ask(client, "member", headers=HTML).text
+
+
+@on_sqlite
 def test_a_search_for_a_text_leads_to_the_list(client, database):
     store(database, members, 1, mail=MAIL)
     store(database, members, 2)

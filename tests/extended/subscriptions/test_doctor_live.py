@@ -191,7 +191,8 @@ def test_the_overview_has_a_tile_that_names_the_problem(ours, exchange):
         assert client.get("/").json()["now"]["queued_events"] == 0
         page = client.get("/", headers={"accept": "text/html"}).text
     tile = read_tiles(page)["Subscribed events"]
-    assert tile.colour == "bad"
+    assert (tile.value, tile.colour) == ("0", "")
+    assert 'class="verdict bad"' in page
     assert exchange in tile.detail
 
 

@@ -2,6 +2,7 @@
 
 from starlette.responses import Response
 
+from persistence.operations.aggregate_letters import find_letters_of_kind
 from worker.amqp.shards import format_keys
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
@@ -41,7 +42,10 @@ def show_aggregate_list(request: ConsoleRequest) -> Response:
         status = 503 if isinstance(error, SlowFilter) else 422
         return request.render("aggregates.html", {"error": str(error)}, status, **form)
     request.audit_body_access(**list_audit_parameters(aggregate, filters))
-    return request.render("aggregates.html", vars(page), 200, error=None, **form)
+    letters = None
+    if not request.wants_json:
+        letters = find_letters_of_kind(state.read_database, state.component_name, aggregate.name)
+    return request.render("aggregates.html", vars(page), 200, error=None, letters=letters, **form)
 
 
 def _read_filters(request: ConsoleRequest) -> Filters:

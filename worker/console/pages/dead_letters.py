@@ -22,7 +22,12 @@ from worker.operations.letters import (
     find_letter,
     measure_dead_letter_impact,
 )
-from worker.operations.tasks import CORRECTED_TASK_WARNING, REPLAYED_TASK_NOTICE, is_task_letter
+from worker.operations.tasks import (
+    CORRECTED_TASK_WARNING,
+    REPLAYED_TASK_NOTICE,
+    find_subject_of_task,
+    is_task_letter,
+)
 from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 
 DEAD_LETTERS_PER_PAGE = 100
@@ -81,8 +86,12 @@ def show_dead_letter(request: ConsoleRequest) -> Response:
         "may": permissions,
         "error": None,
     }
-    aggregate = None
-    if request.has_role(ROLE_VIEW_MESSAGE_BODIES):  # The id comes from the body.
+    is_task = is_task_letter(state.component, letter)
+    if not request.has_role(ROLE_VIEW_MESSAGE_BODIES):  # The id comes from the body.
+        aggregate = None
+    elif is_task:
+        aggregate = find_subject_of_task(state.component, state.read_database, letter)
+    else:
         aggregate = aggregate_of_dead_letter(state.component, letter)
     neighbours: dict[str, Any] = {"previous": [], "next": []}
     if letter.fingerprint:
@@ -91,7 +100,7 @@ def show_dead_letter(request: ConsoleRequest) -> Response:
         neighbours["previous"] = state.dead_letters.oldest(same_cause, 1, letter.id)
         neighbours["next"] = state.dead_letters.newest(same_cause, 1, letter.id)
     task_notices = None
-    if is_task_letter(state.component, letter):
+    if is_task:
         task_notices = {"replay": REPLAYED_TASK_NOTICE, "correct": CORRECTED_TASK_WARNING}
     return request.render(
         "letter.html",

@@ -5,7 +5,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from domain.messages import CancelCommand
+from domain.messages import CancelCommand, SendSnapshot
 from schemas.fields.json_values import MAX_DEPTH_KEYWORD
 from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.sending_channel import Destination
@@ -36,23 +36,33 @@ JsonSchema = dict[str, Any]
 
 # Keeps the command's properties apart from the form's own fields, `type` and `check`.
 FORM_FIELD_PREFIX = "field."
+_BUILT_IN_TYPES = (CancelCommand.__name__, SendSnapshot.__name__)
 
 
 def show_send_form(request: ConsoleRequest) -> Response:
-    """Show a form for one command type, with example programs that send the same command."""
+    """Show a form for one command type, with example programs that send the same command.
+
+    The page begins with the project's commands and fields. The JSON has the catalogue's order.
+    """
     commands = _command_descriptions_by_type(request)
-    command_type = request.field("type") or next(iter(commands))
+    types = list(commands)
+    if not request.wants_json:
+        types.sort(key=lambda name: name in _BUILT_IN_TYPES)
+    command_type = request.field("type") or types[0]
     entry = _find_command_type_description(request, command_type)
     id_name = command_id_json_key(entry)
     example_body = {id_name: EXAMPLE_UUID}  # No example can be generated for some field types.
     if entry["examples"]:
         example_body = entry["examples"][-1]["payload"]  # The last example is the smallest.
+    fields = form_fields_for_schema(entry["payload"], id_name)
+    if not request.wants_json:
+        fields.sort(key=lambda field: (not field["is_required"], field["name"] == "timestamp"))
     data = {
-        "types": list(commands),
+        "types": types,
         "type": command_type,
         "about": entry.get("summary", ""),
         "schema": entry["payload"],
-        "fields": form_fields_for_schema(entry["payload"], id_name),
+        "fields": fields,
         "example": {name: value for name, value in example_body.items() if name != id_name},
         "programs": _example_publisher_code_by_language(
             request.app_state.settings, entry, example_body

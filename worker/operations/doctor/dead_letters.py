@@ -43,22 +43,35 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
     """Create the warning about a group of dead letters that failed for the same reason."""
     oldest_age = format_duration(work.age(group.first_at))
     newest_age = format_duration(work.age(group.last_at))
-    counted = format_count_with_noun(group.count, "dead letter")
+    total = sum(work.dead_letters.values())
     sentences = [
-        f"{counted} with the same cause." if group.count > 1 else f"{counted} needs attention.",
+        _describe_share(group.count, total),
         f"Kind: {group.kind}. Type: {group.type or 'none'}.",
         f"First: {oldest_age} ago. Latest: {newest_age} ago.",
     ]
     if group.on_hold:
         sentences.append(f"The cause is {group.hold}. Owner: {group.owner or 'none'}.")
     hold_command = f"{cli_program_name()} dead group {group.id} --hold 8h"
+    remedy = f"{_describe_repair(group)} To silence this warning, run `{hold_command}`."
+    if total > sum(cause.count for cause in work.causes):
+        remedy += f" `{cli_program_name()} dead groups` lists all causes."
     return BACKLOG_CHECK_SUBJECT.warning(
         "dead-letter-cause",
         " ".join(sentences),
-        f"{_describe_repair(group)} To silence this warning, run `{hold_command}`.",
+        remedy,
         page=f"/groups/{group.id}",
         affected_commands=work.new_letters.get(group.id, 0),
     ).with_error("Reason", group.reason)
+
+
+def _describe_share(count: int, total: int) -> str:
+    """Return the headline for a cause of `count` dead letters, out of `total`."""
+    counted = f"{count:,} of {total:,} dead letters"
+    if count >= total:
+        counted = format_count_with_noun(count, "dead letter")
+    if count > 1:
+        return f"{counted} have the same cause."
+    return f"{counted} has this cause." if count < total else f"{counted} needs attention."
 
 
 def _describe_repair(group: DeadLetterGroup) -> str:

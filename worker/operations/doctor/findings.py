@@ -1,7 +1,7 @@
 """The types for the results of `worker doctor` checks, and for the system parts they concern."""
 
 import re
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from typing import NamedTuple
 
 from worker.operations.failure_summary import error_on_one_line
@@ -106,6 +106,12 @@ class CheckFinding(NamedTuple):
 
 
 FindingIterator = Iterator[CheckFinding]
+
+
+def redundant_codes(codes: Iterable[str]) -> set[str]:
+    """Return the codes whose findings would repeat those with these codes. Only JSON has them."""
+    # The finding about a cause gives the number of all dead letters, too.
+    return {"dead-letters"} if "dead-letter-cause" in codes else set()
 
 
 class CheckSubject(str):

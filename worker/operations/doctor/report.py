@@ -17,6 +17,7 @@ from worker.operations.doctor.findings import (
     FINDING_WRONG,
     CheckFinding,
     CheckSubject,
+    redundant_codes,
 )
 from worker.operations.doctor.foreign_queues import ForeignQueueStatus
 from worker.operations.doctor.queue_status import QueueStatus
@@ -61,6 +62,12 @@ class DoctorReport:
         return sorted(shown, key=_severity_sort_key)
 
     @property
+    def distinct_findings(self) -> list[CheckFinding]:
+        """The findings for people, which leave out those that only repeat others."""
+        redundant = redundant_codes(finding.code for finding in self._findings)
+        return [finding for finding in self.findings if finding.code not in redundant]
+
+    @property
     def passed_subjects(self) -> list[str]:
         """The subjects all of whose checks have passed."""
         findings = self.findings
@@ -71,7 +78,7 @@ class DoctorReport:
     @property
     def summary(self) -> str:
         """A sentence that counts the check results by severity, such as `1 wrong, 9 ok`."""
-        counts = Counter(finding.state for finding in self.findings)
+        counts = Counter(finding.state for finding in self.distinct_findings)
         if set(counts) <= {FINDING_OK}:
             return (
                 f"No problems found: {format_count_with_noun(counts[FINDING_OK], 'check')} passed."
