@@ -113,9 +113,9 @@ list_aggregates = lazy_cli_command(
     "aggregate_list:print_aggregates",
     help="""List aggregates, or find them by their fields.
 
-    Lists the aggregates whose fields equal all given values, in the order of their ids. An empty
-    VALUE finds None and the empty text. TYPE is required if the component has more than one type
-    of aggregate.
+    Lists the aggregates whose fields equal all given values, in the order of their ids. Write
+    a VALUE as for `send`. An empty one finds None and the empty text. TYPE is required if the
+    component has more than one type of aggregate.
     """,
     params=[
         Argument(["words"], nargs=-1, metavar="[TYPE] [FIELD=VALUE]..."),

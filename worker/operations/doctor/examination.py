@@ -301,7 +301,9 @@ def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterato
     except (CatalogueError, MappingError) as error:
         sentence = f"The component's definition is invalid. Error: {str(error).rstrip('.')}."
         yield SETTINGS_CHECK_SUBJECT.wrong(
-            "invalid-definition", sentence, "Correct the code. See docs/how-to/debug-a-handler.md."
+            "invalid-definition",
+            sentence,
+            "Correct the code. See docs/how-to/debug-a-handler.md#mistakes-that-stop-the-start.",
         )
     else:
         report.component = component
