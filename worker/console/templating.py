@@ -51,7 +51,7 @@ def format_state_value(value: object) -> str:
     return format_with_secrets_masked(json.loads(text) if text.startswith('"') else text)
 
 
-def tabulate_state_value(value: object) -> list[dict[str, Any]]:
+def tabulate(value: object) -> list[dict[str, Any]]:
     """Return the rows of a list of objects that have the same fields. Other values have none."""
     try:
         text = json_text(value)
@@ -107,8 +107,8 @@ JINJA_ENVIRONMENT.filters.update(
         "pretty_json": pretty_json,
         "printable": format_with_secrets_masked,
         "split_traceback": split_traceback,
-        "state_table": tabulate_state_value,
         "state_value": format_state_value,
+        "table_rows": tabulate,
         "time_ago": format_time_ago,
         "time_until": format_time_until,
         "utc_time": format_utc_time,

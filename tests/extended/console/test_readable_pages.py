@@ -15,8 +15,9 @@ from persistence.tables import dead_letters
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import UPDATE, read, update
 from tests.support.replay_scenario import ReplayScenario
-from worker.console.templating import JINJA_ENVIRONMENT, tabulate_state_value
+from worker.console.templating import JINJA_ENVIRONMENT, tabulate
 from worker.console.tracebacks import split_traceback
+from worker.operations.command_view import HistoryEvent
 
 HTML = {"accept": "text/html"}
 
@@ -28,12 +29,22 @@ class Line:
 
 
 def test_a_list_of_value_objects_is_a_table():
-    rows = tabulate_state_value((Line("<i>tea", Decimal("4.50")), Line("cup", Decimal("10.00"))))
-    macros = JINJA_ENVIRONMENT.get_template("aggregate_report.html").module
-    html = macros.state_table("lines", rows)
+    rows = tabulate((Line("<i>tea", Decimal("4.50")), Line("cup", Decimal("10.00"))))
+    macros = JINJA_ENVIRONMENT.get_template("macros.html").module
+    html = macros.item_table("lines", rows)
     assert "<i>" not in html
     cells = [unescape(cell) for cell in re.findall("<t[hd](?: [^>]*)?>(.*?)</t", html)]
     assert cells == ["items", "price", "<i>tea", "4.50", "cup", "10.00"]
+
+
+def test_an_event_folds_its_list_of_value_objects():
+    body = {"lines": [{"sku": "tea"}, {"sku": "cup"}], "total": "9.00"}
+    event = HistoryEvent("order.Placed", str(uuid4()), "order", "1", 1, body, is_waiting=False)
+    timeline = JINJA_ENVIRONMENT.get_template("timeline.html").module
+    line, _, folded = timeline.event_line(event, event.subject).partition("<details>")
+    assert ("9.00" in line, "tea" in line) == (True, False)
+    assert "lines: 2 items" in folded
+    assert re.findall("<td>(.*?)</td>", folded) == ["tea", "cup"]
 
 
 @pytest.mark.parametrize(
@@ -41,7 +52,7 @@ def test_a_list_of_value_objects_is_a_table():
     [None, "[]", [], [1], [{}], [{"a": 1}, {"b": 1}], [{"a": 1}, None], [{"password": "hunter2"}]],
 )
 def test_other_values_and_those_with_secrets_stay_a_line(value):
-    assert tabulate_state_value(value) == []
+    assert tabulate(value) == []
 
 
 def marked_letters(client):
