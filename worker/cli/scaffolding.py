@@ -61,6 +61,8 @@ def init(name: str, component: str | None) -> None:
     apply_file_changes(parent_folder, files)
     (parent_folder / project_name.package / ".env").chmod(0o600)  # It holds passwords.
     folder = shlex.quote(str(path.with_name(project_name.package)))
+    if url:
+        click.echo(f"pyproject.toml requires {requirement}")
     click.echo(f'Next: `cd {folder}`, `pip install -e ".[dev]"`, and read its README.md.')
     if not url:
         click.echo(_UNKNOWN_GIT_REPOSITORY_WARNING.format(requirement=requirement), err=True)

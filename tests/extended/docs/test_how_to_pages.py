@@ -43,6 +43,7 @@ PAGES = (*JOINED_PAGES, "application-service", "web-api")
 EXAMPLES_WITH_OWN_TESTS = (
     "publisher",
     "publish",
+    "other kind",
     # tests/extended/services runs these.
     "joined session",
     "raise again",
@@ -88,6 +89,40 @@ PYPROJECT = """
 [tool.pytest.ini_options]
 addopts = "-p worker.testing -p no:cacheprovider"
 component = "shop.component"
+"""
+NOTIFIER = """
+from pathlib import Path
+
+from domain import Task, handles, message
+from worker import Subscription, TaskHandler
+
+@message
+class Dispatched:
+    parcel_id: int
+
+@message
+class Notify(Task):
+    parcel_id: int
+
+def dispatched(event: Dispatched) -> Notify:
+    return Notify(parcel_id=event.parcel_id)
+
+class Notifier(TaskHandler):
+    @handles(Notify)
+    def notify(self, task: Notify) -> None:
+        print(task.parcel_id)
+
+NAME = "shop"
+MIGRATIONS = Path(__file__).parent / "migrations"
+AGGREGATES = ()
+TASK_HANDLERS = (Notifier,)
+SUBSCRIPTIONS = (Subscription("shipping.events", "parcel.Dispatched", dispatched),)
+"""
+NOTIFIER_TEST = """
+def test_a_repeated_event_causes_one_task(world):
+    world.deliver("parcel.Dispatched", {"parcel_id": 7})
+    world.deliver_again()
+    assert len(world.tasks) == 1
 """
 
 
@@ -138,6 +173,23 @@ def project(tmp_path: Path) -> Path:
 @pytest.mark.parametrize("page", JOINED_PAGES)
 def test_a_page_works_in_a_new_project(page: str, tmp_path: Path) -> None:
     assert " passed" in follow_page(page, NewProject(tmp_path))
+
+
+def test_the_excerpt_for_another_kind_has_only_lines_of_a_tested_program() -> None:
+    def code(listing: str) -> set[str]:
+        return {line.partition("#")[0].strip() for line in listing.splitlines()}
+
+    program = "\n".join(listings_by_path("numbering").values())
+    assert code(pages.example("how-to/two-aggregates.md", "other kind")) <= code(program)
+
+
+def test_a_component_may_only_subscribe(tmp_path: Path) -> None:
+    write_new_file(tmp_path / "shop/__init__.py", "")
+    write_new_file(tmp_path / "shop/component.py", NOTIFIER)
+    write_new_file(tmp_path / "tests/test_notifier.py", NOTIFIER_TEST)
+    write_new_file(tmp_path / "pyproject.toml", PYPROJECT)
+    result = interpreter.run(["pytest", "-k", "memory or sqlite"], environment(), tmp_path)
+    assert "2 passed" in result.stdout, result.stdout + result.stderr
 
 
 def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:

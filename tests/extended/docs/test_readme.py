@@ -70,7 +70,9 @@ def test_an_excerpt_has_only_lines_of_a_tested_program(excerpt, page, path) -> N
 def test_the_readme_the_tutorial_and_init_install_in_one_way(tmp_path: Path) -> None:
     commands = INSTALL.text + BUILD[0].text
     assert pages.example("tutorial/first-project.md", "install") == commands
-    advice = interpreter.run(["worker", "init", "shop"], environment(), tmp_path).stdout
+    words = ["worker", "init", "shop", "--component", "https://git.test/ddd@v1"]
+    advice = interpreter.run(words, environment(), tmp_path).stdout
+    assert "requires ddd-component @ git+https://git.test/ddd@v1" in advice
     assert f"`{commands.splitlines()[-1]}`" in advice
 
 
