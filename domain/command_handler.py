@@ -402,5 +402,6 @@ def _unknown_event_error(handler: type[Any], event: type[Any]) -> TypeError:
     return TypeError(
         f"{handler.__qualname__}.events has no class that extends {event.__qualname__}. Define the"
         " event in its aggregate as a class under `@message` that no other event extends, or list"
-        " its public event in `events`."
+        " its public event in `events`. For an event of another kind of aggregate, set `events` to"
+        " the `events` of that kind's handler."
     )
