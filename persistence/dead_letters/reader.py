@@ -239,11 +239,12 @@ def select_latest_cause(command_id: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 
 def select_letters_of_failed_commands() -> sa.Select[Any]:
-    """Build the query for `id` and `command_id` of dead letters, the newest first.
+    """Build the query for `id`, `command_id` and `died_at` of dead letters, the newest first.
 
     It leaves out cancelled commands, and messages that have reused the id of another command.
     """
-    query = select_filtered_by_component(dead_letters, dead_letters.c.id, dead_letters.c.command_id)
+    columns = dead_letters.c["id", "command_id", "died_at"]
+    query = select_filtered_by_component(dead_letters, *columns)
     other_kinds = (DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REUSED_ID)
     return query.where(dead_letters.c.kind.not_in(other_kinds)).order_by(dead_letters.c.id.desc())
 

@@ -132,6 +132,7 @@ def select_subject_of_unapplied(
     """Build the subquery for the aggregate id of a failed or rejected command of this kind."""
     return select_filtered_by_component(inbox, inbox.c.subject_id).where(
         inbox.c.command_id == command_id,
-        inbox.c.status.in_([FAILED, REJECTED]),
-        inbox.c.subject_type == aggregate_type,
+        # With outdated statistics, PostgreSQL would scan a partial index for each command.
+        without_index(inbox.c.status).in_([FAILED, REJECTED]),
+        without_index(inbox.c.subject_type) == aggregate_type,
     )

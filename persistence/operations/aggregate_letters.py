@@ -1,5 +1,6 @@
 """Finds the aggregates that have a dead letter in their history, without reading a message."""
 
+from datetime import timedelta
 from typing import NamedTuple
 
 import sqlalchemy as sa
@@ -16,7 +17,8 @@ class AggregateLetters(NamedTuple):
 
     Attributes:
         id_by_aggregate: The id of the oldest dead letter of each aggregate, by its id as text.
-        is_partial: Whether there may be older dead letters, which were not searched.
+        is_partial: Whether old dead letters may be missing: those beyond the limit of the search,
+            or those whose commands the inbox has forgotten.
     """
 
     id_by_aggregate: dict[str, int]
@@ -24,12 +26,13 @@ class AggregateLetters(NamedTuple):
 
 
 def find_letters_of_kind(
-    database: Database, component_name: str, aggregate_type: str
+    database: Database, component_name: str, aggregate_type: str, inbox_retention: timedelta
 ) -> AggregateLetters:
     """Search the newest dead letters for those of one kind. May raise `PersistenceError`."""
     letters = select_letters_of_failed_commands().limit(MAX_SEARCHED_LETTERS).subquery()
     aggregate_id = select_subject_of_unapplied(letters.c.command_id, aggregate_type)
-    query = sa.select(aggregate_id.scalar_subquery(), letters.c.id).order_by(letters.c.id.desc())
+    query = sa.select(letters, aggregate_id.label("subject")).order_by(letters.c.id.desc())
     rows = database.read_by_index(query, {"component": component_name})
-    id_by_aggregate = {subject: letter_id for subject, letter_id in rows if subject is not None}
-    return AggregateLetters(id_by_aggregate, is_partial=len(rows) == MAX_SEARCHED_LETTERS)
+    id_by_aggregate = {row.subject: row.id for row in rows if row.subject is not None}
+    has_forgotten = bool(rows) and database.now() - rows[-1].died_at > inbox_retention
+    return AggregateLetters(id_by_aggregate, has_forgotten or len(rows) == MAX_SEARCHED_LETTERS)

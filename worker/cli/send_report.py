@@ -144,7 +144,8 @@ def print_outcome(outcome: ReceivedMessage, command_id: str) -> None:
         heading.append(escape_line(f", v{headers[AGGREGATE_VERSION_HEADER]}"))
     printing.console.print(heading, soft_wrap=True)
     body = parse_json_or_keep_text(outcome.body)
-    for name, text in summarise_event_body(body, headers):
+    # With the headers, any field that equals the aggregate's id would be left out.
+    for name, text in summarise_event_body(body, headers={}):
         printing.console.print(Text(escape_line(f"  {name}: {text}")), soft_wrap=True)
     printing.console.print(Text(f"  command_id: {command_id}", "dim"), soft_wrap=True)
 

@@ -309,14 +309,15 @@ def test_a_terminal_shows_an_outcome_in_short_lines(running, send, monkeypatch):
     send(running, *update, f"thing_id={thing}", f"command_id={first}")
     assert send(running, *update, f"thing_id={uuid4()}", f"command_id={second}").exit_code == 1
     lines = screen.getvalue().splitlines()
-    assert lines[:3] == [
+    assert lines[:4] == [
         f"thing.Updated of thing {thing}, v2",
+        f"  thing_id: {thing}",
         "  value: [red]\\x1b[2J",
         f"  command_id: {first}",
     ]
-    assert lines[3:6] == [
+    assert lines[4:7] == [
         "CommandRejected",
         "  command_type: thing.UpdateValue",
         "  code: not-found",
     ]
-    assert lines[6].startswith("  reason: ")
+    assert lines[7].startswith("  reason: ")

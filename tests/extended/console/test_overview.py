@@ -120,6 +120,9 @@ def test_each_cause_gets_one_warning_that_counts_all_dead_letters(at_work, sqlit
             page = client.get(path, headers={"accept": "text/html"}).text
             assert page.count("1 of 3 dead letters") == 3
             assert "By kind" not in page
+        report = client.get("/doctor").json()
+        warnings = [each for each in report["findings"] if each["state"] == "warning"]
+        assert f"{len(warnings)} warnings" in report["summary"]
     assert (codes.count("dead-letter-cause"), codes.count("dead-letters")) == (3, 1)
     store_dead_letter(sqlite, wrong(), "no.Other")
     assert "dead groups lists all causes" in verdict()[1]

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import dataclass
+from datetime import timedelta
 from decimal import Decimal
 from html import unescape
 from pathlib import Path
@@ -72,10 +73,14 @@ def test_the_list_marks_the_aggregates_that_have_a_dead_letter(database, monkeyp
     store_dead_letter(database, wrong(thing_id=str(uuid4())))
     with console(database) as client:
         assert marked_letters(client) == {str(failed): str(oldest), str(invalid): str(newest)}
-        assert "left out" not in client.get("/aggregates", headers=HTML).text
+        assert "not marked" not in client.get("/aggregates", headers=HTML).text
+        long_ago = database.now() - timedelta(days=31)
+        database.write(dead_letters.update().values(died_at=long_ago))
+        assert "not marked" in client.get("/aggregates", headers=HTML).text
+        database.write(dead_letters.update().values(died_at=database.now()))
         monkeypatch.setattr(aggregate_letters, "MAX_SEARCHED_LETTERS", 2)
         assert marked_letters(client) == {str(invalid): str(newest)}
-        assert "Older ones are left out." in client.get("/aggregates", headers=HTML).text
+        assert "not marked" in client.get("/aggregates", headers=HTML).text
         database.write(dead_letters.update().values(kind="cancelled"))
         assert marked_letters(client) == {}
 
@@ -90,12 +95,29 @@ def test_a_traceback_begins_with_the_code_of_the_project(root):
     outer = f"Traceback (most recent call last):\n{framework}{frame('/usr/lib/python3/a.py')}"
     first, last = frame("/app/shop/domain/order.py"), frame("/app/shop/payments.py")
     parts = split_traceback(f"{outer}{first}{last}{framework}KeyError: 1")
-    assert parts == (outer, first, last.rstrip(), f"\n{framework}KeyError: 1")
+    assert parts == ("", outer, first, last.rstrip(), f"\n{framework}KeyError: 1")
 
 
 def test_a_traceback_without_code_of_the_project_is_shown_whole():
     text = f"{frame('/lib/site-packages/worker/a.py')}KeyError: 1"
-    assert split_traceback(text) == ("", text, "", "")
+    assert split_traceback(text) == ("", "", text, "", "")
+
+
+@pytest.mark.parametrize(
+    "link",
+    [
+        "The above exception was the direct cause of the following exception:",
+        "During handling of the above exception, another exception occurred:",
+    ],
+)
+def test_no_exception_of_a_chain_is_folded_away(link):
+    framework, own = frame("/lib/site-packages/worker/a.py"), frame("/app/shop/payments.py")
+    for cause in (f"{own}OSError: cause", f"{framework}OSError: cause"):
+        parts = split_traceback(f"{cause}\n\n{link}\n\n{framework}{own}KeyError: 1")
+        assert parts == (cause, framework, "", own.rstrip(), "\nKeyError: 1")
+    wrapped = f"{framework}{own}OSError: cause\n\n{link}\n\n{framework}KeyError: 1"
+    parts = split_traceback(wrapped)
+    assert (parts.outer, parts.frame, "".join(parts)) == ("", own.rstrip(), wrapped)
 
 
 def test_the_form_begins_with_the_commands_and_fields_of_the_project(sqlite):

@@ -18,6 +18,7 @@ from persistence.engine.row_encoding import (
 )
 from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS, HistoryReader
 from persistence.inbox.purge import INBOX_PURGE_RULE
+from persistence.operations import aggregate_letters
 from persistence.outbox.store import DELETE_OUTBOX_ROWS_BY_ID
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
@@ -247,3 +248,20 @@ def test_an_update_does_not_compare_each_row_of_the_table_with_each_new_one(post
         plan = "\n".join(owner.exec_driver_sql(f"EXPLAIN ANALYZE {update}", parameters).scalars())
     compared = re.findall(r"Rows Removed by Join Filter: (\d+)", plan)
     assert sum(map(int, compared)) <= len(rows) ** 2, plan
+
+
+def test_the_letters_of_aggregates_are_found_without_a_scan_of_the_inbox(
+    postgresql_copies, postgresql_url, monkeypatch
+):
+    monkeypatch.setattr(aggregate_letters, "MAX_SEARCHED_LETTERS", 20)
+    url = postgresql_copies().url
+    with Database(url) as database, connect(url) as owner:
+        Notes(database)
+        owner.execute(text("ALTER TABLE inbox SET (autovacuum_enabled = false)"))
+        for step in (FILL.format(component="b", count=MANY), "ANALYZE", FILL_MANY):
+            owner.execute(text(step))
+
+        with recording_scans(database, "force_custom_plan") as scans:
+            found = aggregate_letters.find_letters_of_kind(database, "tests", "note", timedelta(1))
+    assert found.is_partial
+    assert [relation for relation, *_ in scans if "inbox" in relation] == []

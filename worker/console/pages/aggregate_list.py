@@ -1,5 +1,7 @@
 """The page that lists the aggregates of one kind."""
 
+from datetime import timedelta
+
 from starlette.responses import Response
 
 from persistence.operations.aggregate_letters import find_letters_of_kind
@@ -44,7 +46,10 @@ def show_aggregate_list(request: ConsoleRequest) -> Response:
     request.audit_body_access(**list_audit_parameters(aggregate, filters))
     letters = None
     if not request.wants_json:
-        letters = find_letters_of_kind(state.read_database, state.component_name, aggregate.name)
+        retention = timedelta(days=state.settings.inbox_retention_days)
+        letters = find_letters_of_kind(
+            state.read_database, state.component_name, aggregate.name, retention
+        )
     return request.render("aggregates.html", vars(page), 200, error=None, letters=letters, **form)
 
 

@@ -17,6 +17,7 @@ from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
 from worker.operations import handover, processes
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
+from worker.operations.doctor.report import summarize
 from worker.runtime.units import PAST_TIME_CLICK_TYPE, format_duration, resolve_past_time
 
 STALE_SAMPLE_SECONDS = 20.0  # If the latest sample is older, the component's state is unknown.
@@ -99,7 +100,8 @@ def show_doctor_report(request: ConsoleRequest) -> Response:
     """Run all checks of `worker doctor`, and show the findings."""
     report = examine(request.app_state.settings)
     findings = [request.redactor.redact_finding(finding) for finding in report.findings]
-    return request.render("doctor.html", {"summary": report.summary, "findings": findings})
+    summary = summarize(report.findings) if request.wants_json else report.summary
+    return request.render("doctor.html", {"summary": summary, "findings": findings})
 
 
 def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:

@@ -77,21 +77,8 @@ class DoctorReport:
 
     @property
     def summary(self) -> str:
-        """A sentence that counts the check results by severity, such as `1 wrong, 9 ok`."""
-        counts = Counter(finding.state for finding in self.distinct_findings)
-        if set(counts) <= {FINDING_OK}:
-            return (
-                f"No problems found: {format_count_with_noun(counts[FINDING_OK], 'check')} passed."
-            )
-        parts = []
-        for state in FINDING_STATES_WORST_FIRST:
-            if not counts[state]:
-                continue
-            if state == FINDING_WARNING:  # The only state that is a noun, and so has a plural.
-                parts.append(format_count_with_noun(counts[state], state))
-            else:
-                parts.append(f"{counts[state]} {state}")
-        return f"{', '.join(parts)}."
+        """A sentence that counts the distinct findings."""
+        return summarize(self.distinct_findings)
 
     @property
     def exit_code(self) -> int:
@@ -121,6 +108,22 @@ class DoctorReport:
         """
         self._unchecked_subjects.add(subject)
         self._findings.append(subject.unknown(code, sentence, remedy))
+
+
+def summarize(findings: Iterable[CheckFinding]) -> str:
+    """Count findings by their severity, as in `1 wrong, 9 ok`."""
+    counts = Counter(finding.state for finding in findings)
+    if set(counts) <= {FINDING_OK}:
+        return f"No problems found: {format_count_with_noun(counts[FINDING_OK], 'check')} passed."
+    parts = []
+    for state in FINDING_STATES_WORST_FIRST:
+        if not counts[state]:
+            continue
+        if state == FINDING_WARNING:  # The only state that is a noun, and so has a plural.
+            parts.append(format_count_with_noun(counts[state], state))
+        else:
+            parts.append(f"{counts[state]} {state}")
+    return f"{', '.join(parts)}."
 
 
 def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:

@@ -112,7 +112,6 @@ class CodeChangeReloader:
                 dev_terminal_output.print(Text.assemble(("✗ ", "red"), str(error)))
                 if self._worker is not None:
                     dev_terminal_output.print("The previous code keeps running.")
-                dev_terminal_output.print("[dim]Save a Python file to try again.[/]")
                 saved_during_start = set()
                 # The cause may be a migration that the user has to apply by hand.
                 changes = self._wait_for_reason_to_restart(
@@ -169,6 +168,7 @@ class CodeChangeReloader:
                 f" {processes.WORKER_COMMAND_TIMEOUT_SECONDS} seconds. Look for code that waits"
                 " when it is imported, or for an open transaction that holds up a migration. If a"
                 f" migration is only slow, run `{cli_program_name()} migrate`, which has no limit."
+                " Then save a Python file, or start again."
             ) from None
 
     def _wait_until_ready_or_file_saved(self, readiness_urls: Sequence[str]) -> set[str]:

@@ -134,7 +134,7 @@ def test_a_restart_that_times_out_says_what_to_do(monkeypatch, capsys):
     assert system.calls == [*BEGIN, *END]
     output = " ".join(capsys.readouterr().out.split())
     assert "took over 0.1 seconds. Look for code that waits when it is imported" in output
-    assert "The previous code keeps running. Save a Python file to try again." in output
+    assert "save a Python file, or start again. The previous code keeps running." in output
 
 
 def test_what_is_only_starting_does_not_read_a_file_that_is_saved_meanwhile(monkeypatch, capsys):
