@@ -50,6 +50,8 @@ def test_an_update_and_its_rollback_have_one_consumer_and_one_relay(
         sender, subscriber = system.sender(), system.subscriber()
         active = start(old)
         send_and_wait()
+        # A consumer polls for the lock of the waiting commands, and reads its queue meanwhile.
+        wait_for(lambda: len(host.rows(ADVISORY_LOCKS)) == 3, "the locks of relay and consumer")
         locks = host.rows(ADVISORY_LOCKS)
         system.call("migrate", **settings)
 
@@ -63,9 +65,8 @@ def test_an_update_and_its_rollback_have_one_consumer_and_one_relay(
             assert [process.stop() for process in active] == [0, 0]
             active = standing_by
             send_and_wait()
-            assert host.rows(ADVISORY_LOCKS) == locks
+            wait_for(lambda: host.rows(ADVISORY_LOCKS) == locks, "the same locks")
 
-        assert len(locks) >= 2
         assert [event.properties.correlation_id for event in subscriber.all()] == [
             command.command_id for command in sent
         ]

@@ -70,7 +70,7 @@ def _describe_share(count: int, total: int) -> str:
     if count >= total:
         counted = format_count_with_noun(count, "dead letter")
     if count > 1:
-        return f"{counted} have the same cause."
+        return f"{counted} with the same cause."
     return f"{counted} has this cause." if count < total else f"{counted} needs attention."
 
 
