@@ -65,6 +65,9 @@ def test_an_update_and_its_rollback_have_one_consumer_and_one_relay(
             assert [process.stop() for process in active] == [0, 0]
             active = standing_by
             send_and_wait()
+            held = host.rows(ADVISORY_LOCKS)
+            assert len(held) >= 2
+            assert set(held) <= set(locks)
             wait_for(lambda: host.rows(ADVISORY_LOCKS) == locks, "the same locks")
 
         assert [event.properties.correlation_id for event in subscriber.all()] == [

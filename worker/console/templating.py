@@ -55,7 +55,7 @@ def tabulate(value: object) -> list[dict[str, Any]]:
     """Return the rows of a list of objects that have the same fields. Other values have none."""
     try:
         text = json_text(value)
-    except (TypeError, ValueError):
+    except (TypeError, ValueError):  # `format_state_value` shows a value without a JSON form.
         return []
     # A secret is recognized by the name before it, which a table would put elsewhere.
     if mask_secrets(text) != text:

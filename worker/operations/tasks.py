@@ -105,7 +105,7 @@ def cancelled_tasks_notice(count: int) -> str:
 def find_subject_of_task(
     component: Component, database: Database, letter: DeadLetterView
 ) -> AggregateReference | None:
-    """Return the aggregate whose history shows the dead letter of a task, if there is one."""
+    """Return the aggregate to which a task's dead letter belongs, or None."""
     commands = CommandReader(database, component.settings.component_name)
     row = commands.find(letter.command_id) if letter.command_id else None
     if row is None or row.subject is None:  # A dead letter can outlive its row in the inbox.

@@ -6,6 +6,7 @@ from datetime import timedelta
 from decimal import Decimal
 from html import unescape
 from pathlib import Path
+from traceback import format_exception
 from uuid import uuid4
 
 import pytest
@@ -50,7 +51,17 @@ def test_an_event_folds_its_list_of_value_objects():
 
 @pytest.mark.parametrize(
     "value",
-    [None, "[]", [], [1], [{}], [{"a": 1}, {"b": 1}], [{"a": 1}, None], [{"password": "hunter2"}]],
+    [
+        None,
+        "[]",
+        [],
+        [1],
+        [{}],
+        [{"a": 1}, {"b": 1}],
+        [{"a": 1}, None],
+        [{"password": "hunter2"}],
+        [{Decimal(1): 1}],
+    ],
 )
 def test_other_values_and_those_with_secrets_stay_a_line(value):
     assert tabulate(value) == []
@@ -118,6 +129,19 @@ def test_no_exception_of_a_chain_is_folded_away(link):
     wrapped = f"{framework}{own}OSError: cause\n\n{link}\n\n{framework}KeyError: 1"
     parts = split_traceback(wrapped)
     assert (parts.outer, parts.frame, "".join(parts)) == ("", own.rstrip(), wrapped)
+
+
+def test_no_member_of_an_exception_group_is_folded_away():
+    def fail():
+        raise KeyError("second")
+
+    with pytest.raises(KeyError) as raised:
+        fail()
+    group = ExceptionGroup("both", [OSError("first"), raised.value])
+    text = "".join(format_exception(group))
+    parts = split_traceback(text)
+    assert (parts.outer, "".join(parts)) == ("", text)
+    assert "in fail" in parts.frame
 
 
 def test_the_form_begins_with_the_commands_and_fields_of_the_project(sqlite):

@@ -66,12 +66,12 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
 
 def _describe_share(count: int, total: int) -> str:
     """Return the headline for a cause of `count` dead letters, out of `total`."""
-    counted = f"{count:,} of {total:,} dead letters"
-    if count >= total:
-        counted = format_count_with_noun(count, "dead letter")
-    if count > 1:
-        return f"{counted} with the same cause."
-    return f"{counted} has this cause." if count < total else f"{counted} needs attention."
+    if count < total:
+        verb = "has" if count == 1 else "have"
+        return f"{count:,} of {total:,} dead letters {verb} this cause."
+    if count == 1:
+        return "1 dead letter needs attention."
+    return f"{count:,} dead letters with the same cause."
 
 
 def _describe_repair(group: DeadLetterGroup) -> str:

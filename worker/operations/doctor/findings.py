@@ -109,7 +109,7 @@ FindingIterator = Iterator[CheckFinding]
 
 
 def redundant_codes(codes: Iterable[str]) -> set[str]:
-    """Return the codes whose findings would repeat those with these codes. Only JSON has them."""
+    """Return the codes to hide from people, because a finding with one of `codes` says the same."""
     # The finding about a cause gives the number of all dead letters, too.
     return {"dead-letters"} if "dead-letter-cause" in codes else set()
 

@@ -123,7 +123,7 @@ def test_a_restart_that_times_out_says_what_to_do(monkeypatch, capsys):
     run_for_real = processes.run_worker_command
 
     def hang_from_now_on():
-        hanging = (PYTHON, "-c", "import time; time.sleep(60)")
+        hanging = (PYTHON, "-c", "import signal; signal.pause()")
         monkeypatch.setattr(processes, "WORKER_COMMAND_LINE", hanging)
         monkeypatch.setattr(processes, "WORKER_COMMAND_TIMEOUT_SECONDS", 0.1)
         monkeypatch.setattr(processes, "run_worker_command", run_for_real)
