@@ -3,7 +3,6 @@
 This package uses the standard library only, and does no input or output.
 """
 
-from domain import _old_paths
 from domain.aggregate_root import AggregateRoot
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.context import CommandContext
@@ -53,5 +52,3 @@ __all__ = [
     "handles",
     "message",
 ]
-
-_old_paths.register_old_paths(_old_paths.OLD_PATHS)

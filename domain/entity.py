@@ -4,8 +4,7 @@ from dataclasses import dataclass, field
 from typing import NewType
 from uuid import UUID, uuid4
 
-import domain
-from domain import AggregateRoot, Change, Command, handles, message
+from domain import AggregateRoot, Change, Command, CommandHandler, handles, message
 
 EntityID = NewType("EntityID", UUID)
 
@@ -59,7 +58,7 @@ class Entity(AggregateRoot[EntityDTO]):
         return self.Updated(value=value)
 
 
-class EntityHandler(domain.CommandHandler[Entity]):
+class EntityHandler(CommandHandler[Entity]):
     """Handles each command: loads the aggregate, calls it, and returns the change to save."""
 
     @handles(Create)
@@ -72,10 +71,3 @@ class EntityHandler(domain.CommandHandler[Entity]):
     def update_value(self, command: UpdateValue) -> Change:
         entity = self.repository.get(command.entity_id)
         return self.saved(entity, entity.update(command.value))
-
-
-# `new aggregate` does not copy the rest of this file.
-# Clones import the handler by this name, and modules such as `domain.entity.commands`, which Python
-# looks for only if there is a `__path__`. They are listed in domain/_old_paths.py.
-CommandHandler = EntityHandler
-__path__: list[str] = []

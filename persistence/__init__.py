@@ -3,9 +3,6 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from domain._old_paths import register_old_paths
-from persistence import _old_paths
-
 __all__ = [
     "Choice",
     "Duration",
@@ -18,8 +15,6 @@ __all__ = [
     "metadata",
     "steps",
 ]
-
-register_old_paths(_old_paths.OLD_PATHS)
 
 _MODULE_BY_LAZY_EXPORT = {
     "Choice": "persistence.columns",

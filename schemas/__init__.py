@@ -7,12 +7,7 @@ form of a message, or to keep an older version of it.
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from domain._old_paths import register_old_paths
-from schemas import _old_paths
-
 __all__ = ["CommandSchema", "EventSchema", "PartSchema", "fields"]
-
-register_old_paths(_old_paths.OLD_PATHS)
 
 _MODULE_BY_LAZY_EXPORT = {
     "CommandSchema": "schemas.base",

@@ -6,7 +6,7 @@ Only this package imports pika.
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from worker import _old_paths, package_clashes
+from worker import package_clashes
 
 __all__ = [
     "NO_ID",
@@ -36,8 +36,6 @@ __all__ = [
     "on_give_up",
     "read_settings",
 ]
-
-_old_paths.register()
 
 _MODULE_BY_LAZY_EXPORT = {
     "Aggregate": "worker.definition.aggregate",

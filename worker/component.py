@@ -23,9 +23,6 @@ from worker.runtime.project import wrong_component_hint
 from worker.runtime.tracing import Tracing
 from worker.settings import Settings
 
-# Existing projects import `Aggregate` from this module.
-__all__ = ["Aggregate", "Component"]
-
 ViewT = TypeVar("ViewT")
 
 _PERMISSION_CACHE_SIZE = 1000

@@ -6,15 +6,15 @@ from uuid import uuid4
 
 import pytest
 
+from domain import Change, handles
 from domain.exceptions import NotFound
-from domain.handling import Change, handles
 from tests.sample.aggregates import AGGREGATES, ORDER
 from tests.sample.order import CommandHandler, Order, OrderView, Place
 from tests.sample.thing import Create, UpdateValue
 from tests.sample.with_projection import metadata
 from tests.support.backends import Backend, MemoryBackend
 from tests.support.world import World
-from worker.component import Aggregate
+from worker import Aggregate
 
 
 class Handler(CommandHandler):

@@ -3,7 +3,7 @@
 from tests.sample import order, order_schemas, order_table
 from tests.sample.things import THING
 from tests.sample.with_projection import keep_sales
-from worker.component import Aggregate
+from worker import Aggregate
 
 ORDER = Aggregate(
     name="order",

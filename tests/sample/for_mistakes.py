@@ -9,14 +9,14 @@ from marshmallow import fields as theirs  # noqa: F401 - for mistakes
 from sqlalchemy import Column, Integer, MetaData, Numeric, Table, Text, Uuid  # noqa: F401 - for mistakes
 
 import schemas.fields as wire
-from domain.handling import Change, handles
-from domain.handling import CommandHandler as Base
+from domain import Change, handles
+from domain import CommandHandler as Base
 from domain.messages import Command, Event
 from persistence import columns
 from persistence.mapping import Mapping
-from schemas.message import CommandSchema, EventSchema
+from schemas import CommandSchema, EventSchema
 from tests.sample.thing import Create  # noqa: F401 - for mistakes
-from worker.component import Aggregate
+from worker import Aggregate
 
 metadata = MetaData()
 

@@ -3,9 +3,9 @@
 from dataclasses import dataclass, field
 from uuid import UUID, uuid4
 
+from domain import Change, handles
+from domain import CommandHandler as Base
 from domain.exceptions import DomainError
-from domain.handling import Change, handles
-from domain.handling import CommandHandler as Base
 from domain.messages import Command, Event
 
 

@@ -1,7 +1,7 @@
 """The message schemas of orders."""
 
+from schemas import CommandSchema, EventSchema
 from schemas.fields import Integer, Text, Uuid
-from schemas.message import CommandSchema, EventSchema
 from tests.sample import order
 
 

@@ -4,8 +4,8 @@ from dataclasses import dataclass, field
 from typing import NewType
 from uuid import UUID, uuid4
 
-from domain.handling import Change, handles
-from domain.handling import CommandHandler as Base
+from domain import Change, handles
+from domain import CommandHandler as Base
 from domain.messages import Command, Event
 
 ThingID = NewType("ThingID", UUID)

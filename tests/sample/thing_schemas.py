@@ -1,8 +1,8 @@
 """The message schemas of things."""
 
+from schemas import CommandSchema, EventSchema
 from schemas.fields import Text, Uuid
 from schemas.fields.base import said
-from schemas.message import CommandSchema, EventSchema
 from tests.sample import thing
 
 

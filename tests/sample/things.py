@@ -3,7 +3,7 @@
 from sqlalchemy import Engine
 
 from tests.sample import thing, thing_schemas, thing_table
-from worker.component import Aggregate
+from worker import Aggregate
 
 THING = Aggregate(
     name="thing",

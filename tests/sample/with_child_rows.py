@@ -9,12 +9,12 @@ from uuid import UUID
 from sqlalchemy import Column, ForeignKey, Integer, Table, Uuid
 from sqlalchemy.orm import relationship
 
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
+from domain import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.mapping import Mapping
 from persistence.table_derivation import add_missing_columns
 from tests.sample.with_value_objects import CUSTOMER, Address, metadata
-from worker.component import Aggregate
+from worker import Aggregate
 
 
 @dataclass(frozen=True, kw_only=True)

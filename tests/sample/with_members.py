@@ -11,7 +11,7 @@ import sqlalchemy as sa
 
 from domain import AggregateRoot, CommandHandler, JsonValue, Meta
 from persistence.mapping import Mapping
-from worker.component import Aggregate
+from worker import Aggregate
 
 metadata = sa.MetaData()
 

@@ -2,7 +2,7 @@
 
 from sqlalchemy import Column, Integer, Table, Text, Uuid
 
-from domain.handling import Listener
+from domain import Listener
 from domain.messages import Event
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.order import LineAdded

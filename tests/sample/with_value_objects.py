@@ -11,12 +11,12 @@ from uuid import UUID
 
 from sqlalchemy import MetaData, Table
 
+from domain import AggregateRoot, Change, CommandHandler, handles
 from domain.exceptions import DomainError
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from domain.meta import Meta
 from persistence.mapping import Mapping
-from worker.component import Aggregate
+from worker import Aggregate
 
 metadata = MetaData()
 

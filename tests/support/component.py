@@ -12,7 +12,8 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from tests.sample.thing import CommandHandler
 from tests.sample.things import THING
-from worker.component import Aggregate, Component
+from worker import Aggregate
+from worker.component import Component
 from worker.composition import compose
 from worker.settings import Settings
 

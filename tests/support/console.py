@@ -17,7 +17,7 @@ from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import read
 from tests.support.waiting import wait_for
-from worker.component import Aggregate
+from worker import Aggregate
 from worker.console.application import make_console_asgi_app
 from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings

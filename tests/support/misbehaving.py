@@ -21,7 +21,7 @@ from threading import Event, Thread
 from time import sleep
 from typing import Any
 
-from domain.handling import Change
+from domain import Change
 from tests.support.waiting import wait_for
 from worker.cli import main, processes
 from worker.composition import import_aggregate_definitions

@@ -20,9 +20,10 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.intake import FakeIntake
 from tests.support.messages import message
+from worker import Aggregate
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
-from worker.component import Aggregate, Component
+from worker.component import Component
 from worker.composition import compose
 from worker.consumer.pending import BatchSizer
 

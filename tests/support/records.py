@@ -10,7 +10,7 @@ from uuid import UUID, uuid4
 
 import sqlalchemy as sa
 
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
+from domain import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
@@ -18,7 +18,7 @@ from persistence.tables import outbox
 from persistence.waiting.due_commands import DueCommands
 from tests.support.component import settings
 from tests.support.messages import message
-from worker.component import Aggregate
+from worker import Aggregate
 from worker.composition import compose
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.processor import Processor

@@ -12,23 +12,22 @@ import pytest
 from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, Text, Uuid
 from sqlalchemy.orm import registry
 
-from domain.handling import Change, CommandHandler, handles
+from domain import Change, CommandHandler, handles
 from domain.messages import Command
 from domain.meta import Meta
 from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
 from persistence.engine.errors import MappingError
 from persistence.mapping import Mapping
 from persistence.table_derivation import table
-from schemas import fields
+from schemas import CommandSchema, EventSchema, fields
 from schemas.codec import MessageCodec
 from schemas.contract import build_message_contract
 from schemas.errors import CatalogueError
-from schemas.message import CommandSchema, EventSchema
 from tests.sample.thing_schemas import SCHEMAS
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.memory import MemoryRepository
-from worker.component import Aggregate
+from worker import Aggregate
 from worker.composition import build_message_catalogue, compose
 from worker.runtime.exceptions import SettingsError
 

@@ -8,7 +8,7 @@ from uuid import UUID
 import pytest
 from sqlalchemy import inspect
 
-from domain.entity import CommandHandler, Create, EntityHandler, EntityID, UpdateValue
+from domain.entity import Create, EntityHandler, EntityID, UpdateValue
 from domain.messages import CommandID, EventID
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
@@ -82,7 +82,3 @@ def test_the_table_of_entities_has_its_columns_and_its_rule(database):
         (check,) = inspector.get_check_constraints("entities")
     assert columns == ["id", "value", "version"]
     assert check["name"] == "ck_entities_version_is_positive"
-
-
-def test_the_handler_is_still_importable_under_its_old_name():
-    assert CommandHandler is EntityHandler

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from uuid import UUID, uuid4
 
 from domain.handling import AggregateRoot, Change, CommandHandler, handles
+
 from domain.messages import Command
 from worker.component import Aggregate
 

@@ -14,8 +14,8 @@ from worker.cli.shared_options import (
     is_json_requested,
 )
 from worker.cli.show import resolve_aggregate_type
-from worker.component import Aggregate
 from worker.composition import compose
+from worker.definition.aggregate import Aggregate
 from worker.operations.aggregate_list import (
     AggregatePage,
     Filters,

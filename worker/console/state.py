@@ -13,12 +13,12 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.engine.database import Database
 from persistence.operations.replays import OperationStore
 from persistence.waiting.reports.reader import WaitingCommands
-from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events
 from worker.console.authentication import Authenticator
 from worker.console.sampling import MetricsSampler
 from worker.console.settings import ConsoleSettings
+from worker.definition.aggregate import Aggregate
 from worker.runtime.release import release
 from worker.runtime.showing import json_text
 from worker.settings import Settings

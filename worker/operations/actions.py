@@ -33,7 +33,8 @@ from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resu
 from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
 from worker.amqp.wire import CAUSATION_HEADER
-from worker.component import Aggregate, Component
+from worker.component import Component
+from worker.definition.aggregate import Aggregate
 from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
 from worker.operations.correcting import with_corrected_body
 from worker.operations.erasure import declarations_of

@@ -25,7 +25,7 @@ from schemas.fields.base import Field
 from schemas.fields.foreign_values import ForeignDecimal, ForeignEnum, ForeignLiteral
 from schemas.fields.scalar_types import SCALAR_TYPES
 from schemas.fields.text import Text
-from worker.component import Aggregate
+from worker.definition.aggregate import Aggregate
 from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text

@@ -23,7 +23,8 @@ from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
-from worker.component import Aggregate, Component
+from worker.component import Component
+from worker.definition.aggregate import Aggregate
 from worker.definition.entry import Entry
 from worker.definition.service import ONLY_KEY, describe_missing_view
 from worker.operations.decoding import UNSAFE_DEAD_LETTER_KINDS, decode_stored_command

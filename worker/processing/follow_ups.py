@@ -57,9 +57,6 @@ _PartToCompare = tuple[str, Any, Any]
 class InvalidFollowUp(Exception):
     """A follow-up cannot be stored, so the attempt of the command that caused it fails."""
 
-    # Dead letters are grouped by the full name of their exception, so it must not change.
-    __module__ = "worker.consumer.follow_ups"
-
 
 class EncodedFollowUp(NamedTuple):
     """A follow-up that is ready to be stored as a waiting command.

@@ -14,7 +14,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 from uuid import uuid4
 
 import pytest
@@ -54,29 +54,6 @@ log = logging.getLogger(__name__)
 T = TypeVar("T")
 
 _BACKENDS = ("memory", "sqlite", "postgresql")
-
-# Names that this module had in earlier releases, each with its present module and name.
-_MOVED_NAMES = {
-    "MemoryRepository": ("worker.testing.memory", "MemoryRepository"),
-    "Published": ("worker.testing.wire", "Published"),
-    "Saved": ("worker.testing.memory", "Saved"),
-    "aggregate_named": ("worker.testing.scenarios", "aggregate_named"),
-    "it_is_refused": ("worker.testing.steps", "it_is_refused"),
-    "postgresql": ("worker.testing.databases", "postgresql"),
-    "postgresql_template": ("worker.testing.databases", "postgresql_template"),
-    "sqlite": ("worker.testing.databases", "sqlite"),
-    "sqlite_template": ("worker.testing.databases", "sqlite_template"),
-    "the_outcome_is": ("worker.testing.steps", "the_outcome_is"),
-    "the_reason_names_it": ("worker.testing.steps", "the_reason_names_the_id"),
-}
-
-
-def __getattr__(name: str) -> Any:
-    """Import a moved name on its first use: pytest must be the first to import the steps."""
-    if name not in _MOVED_NAMES:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    module_name, present_name = _MOVED_NAMES[name]
-    return getattr(import_module(module_name), present_name)
 
 
 @pytest.hookimpl(tryfirst=True)  # before pytest reads the parameters of the fixtures

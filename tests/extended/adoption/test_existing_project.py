@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 
 WITH_SAMPLE = """
 import domain.entity
-AGGREGATES = (Aggregate(name="entity", handler=domain.entity.CommandHandler),)
+AGGREGATES = (Aggregate(name="entity", handler=domain.entity.EntityHandler),)
 """
 WITH_MAPPED_PURSE = """
 from dataclasses import dataclass

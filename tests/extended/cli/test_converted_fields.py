@@ -17,7 +17,7 @@ from persistence.aggregates.verification import find_fields_unlike_text
 from persistence.columns import Choice
 from tests.support.command_line import worker
 from tests.support.project import ROOT
-from worker.component import Aggregate
+from worker import Aggregate
 
 NOTICE = "a field does not equal its stored text"
 

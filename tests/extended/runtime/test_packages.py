@@ -97,16 +97,6 @@ def test_what_runs_the_component_needs_no_extra():
     subprocess.run([PYTHON, "-c", script], cwd=ROOT, env=environment(), check=True)
 
 
-def test_a_folder_that_a_merge_has_left_behind_hides_no_old_path(installed):
-    (installed / "worker").unlink()
-    (installed / "worker" / "doctor" / "__pycache__").mkdir(parents=True)
-    for path in (ROOT / "worker").iterdir():
-        if path.name != "doctor":
-            (installed / "worker" / path.name).symlink_to(path)
-    program = "from worker.doctor import examine"
-    subprocess.run([PYTHON, "-c", program], cwd=installed, env=environment(), check=True)
-
-
 @pytest.mark.slow
 def test_a_consumer_does_not_load_the_operations():
     program = "import sys, worker.cli.processes; print(*sys.modules)"

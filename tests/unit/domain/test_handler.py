@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from domain.handling import Change, handles
+from domain import Change, handles
 from domain.messages import Command, Event
 from tests.sample.thing import (
     CommandHandler,

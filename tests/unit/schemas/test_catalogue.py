@@ -6,8 +6,7 @@ from uuid import UUID
 
 import pytest
 
-from domain import handling
-from domain.handling import Change, handles
+from domain import Change, handles, handling
 from domain.messages import Command, Event
 from schemas.base import CommandSchema, EventSchema
 from schemas.catalogue import SchemaCatalogue

@@ -7,7 +7,7 @@ from uuid import UUID, uuid4
 
 import pytest
 
-from domain.handling import Change, handles
+from domain import Change, handles
 from domain.messages import Command, Event
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
@@ -15,7 +15,8 @@ from tests.sample.thing import CommandHandler, Create, ThingID
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT
-from worker.component import Aggregate, Component
+from worker import Aggregate
+from worker.component import Component
 from worker.composition import compose
 from worker.dispatch import Dispatcher
 from worker.runtime.exceptions import SettingsError

@@ -12,7 +12,8 @@ from schemas.contract import MessageDescription
 from schemas.fields import Timestamp
 from schemas.fields.text import STORABLE_TEXT_PATTERN, TEXT_ID_PATTERN
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEADER
-from worker.component import Aggregate, Component
+from worker.component import Component
+from worker.definition.aggregate import Aggregate
 from worker.definition.entry import Entry
 from worker.definition.service import ONLY_KEY, Service
 from worker.processing.builtin import NotWaiting

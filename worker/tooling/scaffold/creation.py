@@ -6,7 +6,6 @@ from importlib import import_module
 from pathlib import Path
 from uuid import UUID
 
-from domain._old_paths import HOOK
 from persistence.columns import metadata
 from persistence.mapping import Mapping
 from persistence.schema import history, writing
@@ -74,9 +73,6 @@ def find_aggregate_name_conflicts(name: NameSpellings, id_type: type = UUID) -> 
         for candidate in (path, alternative):
             if list_project_files_at(candidate):
                 yield f"{candidate} already exists"
-        module = path.removesuffix(".py").replace("/", ".")
-        if module in HOOK.modules:
-            yield f"it would hide {module}, which earlier releases offered"
 
     history.import_all_table_modules()
     if name.table in metadata.tables:

@@ -17,8 +17,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from tests.support.project import ROOT
 from tests.support.schema_strategies import from_schema
+from worker import Aggregate
 from worker.amqp.wire import ReceivedMessage
-from worker.component import Aggregate
 from worker.composition import build_message_catalogue, compose, import_aggregate_definitions
 from worker.processing.decoding import CommandDecoder
 from worker.tooling.contract.document import build_asyncapi_document

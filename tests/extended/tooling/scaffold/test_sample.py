@@ -18,7 +18,6 @@ CART = NameSpellings("shopping_cart")
     [
         ("messages", "domain/messages.py already exists"),
         ("repository", "domain/repository.py already exists"),
-        ("handling", "it would hide domain.handling, which earlier releases offered"),
         ("exceptions", "domain/exceptions.py already exists"),
         ("codec", "schemas/codec.py already exists"),
         ("mapping", "persistence/mapping.py already exists"),

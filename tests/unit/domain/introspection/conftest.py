@@ -23,11 +23,11 @@ from typing import TYPE_CHECKING, Annotated, NewType
 from uuid import UUID, uuid4
 
 from domain import Meta
-from domain.handling import AggregateRoot, CommandHandler, handles
+from domain import AggregateRoot, CommandHandler, handles
 from domain.messages import Command, Event
 from schemas import fields
-from schemas.message import CommandSchema
-from worker.component import Aggregate
+from schemas import CommandSchema
+from worker import Aggregate
 
 if TYPE_CHECKING:
     from fractions import Fraction

@@ -7,8 +7,8 @@ from uuid import uuid4
 
 import pytest
 
+from domain import Repository
 from domain.exceptions import AlreadyExists, NotFound
-from domain.handling import Repository
 from domain.messages import CommandID
 from tests.sample.thing import Created, Thing, ThingID, ThingView, Updated, new_thing_id
 from tests.sample.things import THING

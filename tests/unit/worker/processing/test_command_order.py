@@ -20,9 +20,10 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows, settings
 from tests.support.databases import on_both, sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, message, update
+from worker import Aggregate
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
-from worker.component import Aggregate, Component
+from worker.component import Component
 from worker.composition import compose
 from worker.operations.replaying import replay_dead_letter
 

@@ -11,11 +11,10 @@ from marshmallow import pre_load
 from marshmallow.fields import Integer, Raw
 
 from domain.messages import Command
-from schemas import fields
+from schemas import CommandSchema, fields
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.digests import command_digest
-from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
 from worker.processing.decoding import CommandDecoder, DecodedMessage

@@ -15,7 +15,7 @@ import pytest
 from sqlalchemy import Executable, select, text
 from structlog.testing import capture_logs
 
-from domain.handling import Change, CommandHandler, handles
+from domain import Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout
@@ -28,9 +28,9 @@ from tests.support.component import rows, settings
 from tests.support.customers import command
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.waiting import wait_for
+from worker import Aggregate
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
-from worker.component import Aggregate
 from worker.composition import compose
 from worker.processing import scheduler
 from worker.processing.locks import lock_policy, locked_commands
