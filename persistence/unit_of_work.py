@@ -20,7 +20,6 @@ from persistence.batches.segment import ProjectSession, Savepoints, Segment
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
 
 
@@ -160,30 +159,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     @savepoints.setter
     def savepoints(self, savepoints: Savepoints) -> None:
-        self._batch.segment.use_savepoints(savepoints)
+        self._batch.segment.savepoints = savepoints
 
     @property
     def needed_savepoints(self) -> bool:
         """Whether a command's savepoint has done what memory could not have."""
         return self._batch.needed_savepoints
-
-    @property
-    def retries(self) -> WaitingCommandStore:
-        """Another name of `waiting`."""
-        return self.waiting
-
-    @property
-    def uses_savepoints(self) -> bool:
-        """Whether each command runs in a savepoint."""
-        return self.savepoints is not Savepoints.NONE
-
-    def use_savepoints(self) -> None:
-        """Run and write each command in a savepoint: slow, but it isolates every failure."""
-        self.savepoints = Savepoints.FULL
-
-    def use_light_savepoints(self) -> None:
-        """Run each command in a savepoint, but still update plain aggregates together."""
-        self.savepoints = Savepoints.LIGHT
 
     def now(self) -> datetime:
         """Return the current time by the database's clock, in UTC."""
@@ -239,8 +220,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Raises:
             SavepointsRequired: From the block, if the command cannot be undone, or the database
                 may have rejected its writes only because of other commands.
-            CommandRefused: From the block, if the database rejected the command's writes after
-                `use_savepoints`.
+            CommandRefused: From the block, if the database rejected the command's writes under
+                full savepoints.
             PersistenceError: From the block, if an outage, a deadlock or a lock timeout has ended
                 the whole transaction.
         """

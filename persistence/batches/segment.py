@@ -116,9 +116,6 @@ class Segment:
         self._preloaded: set[tuple[str, AggregateId]] = set()
         self._is_discarded = False
 
-    def use_savepoints(self, savepoints: Savepoints) -> None:
-        self.savepoints = savepoints
-
     def require_proofs(self, catalogue: Catalogue) -> None:
         self._proof = Proof(catalogue, self._transaction)
 

@@ -198,8 +198,6 @@ class DeadLetterGroups:
             row = {"component": self._component_name, "fingerprint": fingerprint, **remarks}
             self._database.write(dead_letter_groups.insert().values(row))
 
-    say = annotate  # an alias that existing programs use
-
     def _hourly_counts(self, *conditions: sa.ColumnElement[bool]) -> dict[str, list[int]]:
         """Count the new dead letters of each group in each recent hour, the latest hour last."""
         now = self._database.now()

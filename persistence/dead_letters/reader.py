@@ -186,11 +186,6 @@ class DeadLetterReader:
         positions = sorted((_replay_order_sort_key(row.origin, row), row.id) for row in rows)
         return [letter_id for _, letter_id in positions]
 
-    # Aliases that existing programs use.
-    these = find_many
-    last = last_id
-    in_order = ids_in_replay_order
-
     def _letters_matching_selection(
         self, selection: DeadLetterSelection, *conditions: sa.ColumnElement[bool]
     ) -> SelectedDeadLetters:

@@ -166,8 +166,6 @@ class OperationStore:
         statement = _build_operation_update(operation_id, seen_at=self._database.now(), **values)
         self._database.write(statement)
 
-    note = update  # an alias that existing programs use
-
     def end(self, operation_id: int, state: str, reason: str | None, skipped: int) -> None:
         """Record the end of a replay. Dead letters neither sent nor skipped count as cancelled.
 

@@ -44,7 +44,7 @@ class ReplayScenario:
 
     def fail(self, commands: list[dict[str, Any]]) -> list[int]:
         """Let updates fail until they are given up; return their letters."""
-        before = self.views.last()
+        before = self.views.last_id()
         self.processor.apply([read(UPDATE, body) for body in commands])
         while due := self._due():
             self.processor.apply(due)

@@ -112,7 +112,7 @@ def purge_dead_letters(
         database = actions.component.database
         selection = select_dead_letters(database, ids, **filters)
         # Exclude dead letters that are stored while the user reads the question.
-        selection = replace(selection, up_to=actions.letters.last())
+        selection = replace(selection, up_to=actions.letters.last_id())
         if older_than_days is not None:
             cutoff = database.now() - timedelta(days=older_than_days)
             selection = replace(selection, until=min(cutoff, selection.until or cutoff))

@@ -293,7 +293,7 @@ class SnapshotSource:
     def _update_snapshot_row(self, columns: dict[str, Any]) -> None:
         """Update the row of the snapshot. If that fails, the page is published again."""
         try:
-            self._operations.note(self._operation_id, **columns)
+            self._operations.update(self._operation_id, **columns)
         except PersistenceError as error:
             self._delay_next_read_after_error(error)
         else:

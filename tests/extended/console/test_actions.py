@@ -123,7 +123,7 @@ def test_more_than_a_hundred_need_their_number_typed(client, database):
     processor = Processor(component(database))
     for _ in range(101):  # a slow machine leaves a part of a large batch for later
         processor.apply([read(UPDATE, b"{")])
-    frozen = {"up_to": DeadLetterReader(database, "tests").last(), "count": 101}
+    frozen = {"up_to": DeadLetterReader(database, "tests").last_id(), "count": 101}
     assert client.post("/letters/replay", data=frozen | {"first": 100}).json()["letters"] == 100
     for typed in ({}, {"typed": 100}):
         answer = client.post("/letters/purge", data=frozen | typed)

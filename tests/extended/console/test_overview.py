@@ -102,7 +102,7 @@ def test_new_dead_letters_are_amber_and_lead_to_their_cause(at_work, sqlite, ver
     assert colour == "warm"
     assert "1 dead letter needs attention. Kind: invalid" in sentence
     assert "Not a valid string" not in sentence
-    DeadLetterGroups(sqlite, "tests").say(group.id, on_hold=True)
+    DeadLetterGroups(sqlite, "tests").annotate(group.id, on_hold=True)
     assert verdict()[0] == "good"
 
 

@@ -181,14 +181,14 @@ def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
         letter = {**LETTER, "component": who.component_name, "fingerprint": fingerprint}
         with database.engine.begin() as connection:
             connection.execute(insert(dead_letters), {**letter, "kind": "failed", "type": "a.B"})
-    DeadLetterGroups(database, who.component_name).say("f2", on_hold=True)
+    DeadLetterGroups(database, who.component_name).annotate("f2", on_hold=True)
     finding = only_finding(
         diagnosed(who, "dead-letter-cause", "2 of 3 dead letters", "Kind: failed. Type: a.B")
     )
     assert "dead replay --group f1" in finding.remedy
     assert diagnosed(who, "dead-letter-cause", "f2") == []
     assert diagnosed(who, "dead-letters", "3 failed; 1 on hold or cancelled.")
-    DeadLetterGroups(database, who.component_name).say("f1", on_hold=True)
+    DeadLetterGroups(database, who.component_name).annotate("f1", on_hold=True)
     assert diagnosed(who, "dead-letters") == []
     assert [f.state for f in diagnosed(who, "dead-letters-silenced", "3 failed")] == ["ok"]
 

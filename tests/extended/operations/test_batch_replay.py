@@ -110,7 +110,7 @@ def test_what_failed_again_keeps_its_place_in_the_order(scenario):
     with scenario.database.engine.begin() as connection:  # in one millisecond
         connection.execute(dead_letters.update().values(attempts=["2026-01-01T00:00:00.000Z"]))
     assert scenario.replay(ids).state == "stopped"
-    again = scenario.views.in_order(ALL_DEAD_LETTERS)
+    again = scenario.views.ids_in_replay_order(ALL_DEAD_LETTERS)
     assert again[0] == max(again)
     bodies = {
         letter.id: json.loads(letter.body)["value"]
@@ -352,7 +352,7 @@ def test_a_preview_tells_what_can_be_read_and_changes_nothing(scenario):
     scenario.processor.apply([read(UPDATE, update(uuid4(), 7)) for _ in range(2)])
     scenario.processor.apply([read("thing.Explode", create())])
     before = rows(scenario.database, dead_letters)
-    ids = [*scenario.views.in_order(ALL_DEAD_LETTERS), 999]
+    ids = [*scenario.views.ids_in_replay_order(ALL_DEAD_LETTERS), 999]
     found = preview_replay(scenario.component, scenario.views, ids)
     assert found.readable == 1
     assert good not in found.left

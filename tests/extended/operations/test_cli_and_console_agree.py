@@ -156,7 +156,7 @@ def working(name: str, database: Database) -> Iterator[None]:
     def send() -> None:
         with Database(url) as own:
             wait_for(lambda: rows(own, operations), "a snapshot")
-            OperationStore(own, "tests").note(1, state="done")
+            OperationStore(own, "tests").update(1, state="done")
 
     does = {"replay dead letters": work, "stop a replay": interrupt, "send a snapshot": send}
     thread = Thread(target=does[name])

@@ -79,10 +79,12 @@ def test_dead_letters_are_found_in_every_form_of_the_text(database):
     reader = DeadLetterReader(database, "tests")
     store(database, b'{"name": "nobody"}')
     for searched, written in SAME_TEXTS:
-        last_id = reader.last()
+        last_id = reader.last_id()
         ids = [store(database, body) for body in bodies_with(written)]
         store(database, '{"name": "M\xfcller"}'.encode())
-        assert reader.in_order(DeadLetterSelection(text=searched, after=last_id)) == ids, searched
+        assert (
+            reader.ids_in_replay_order(DeadLetterSelection(text=searched, after=last_id)) == ids
+        ), searched
 
 
 @pytest.mark.parametrize(

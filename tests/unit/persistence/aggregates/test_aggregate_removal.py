@@ -13,6 +13,7 @@ from sqlalchemy.orm import registry
 from domain.exceptions import NotFound
 from domain.messages import Event
 from persistence.aggregates.repository import ORMRepository
+from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, StatementRefused
 from persistence.tables import removed
@@ -236,7 +237,7 @@ def run_failing(kind: Kind, steps: list[tuple[str, bool]], *, savepoints: bool) 
     with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         if savepoints:
-            unit.use_savepoints()
+            unit.savepoints = Savepoints.FULL
         aggregate_id = uuid4()
         for name, fails in steps:
             work.do(getattr(work, name), to=aggregate_id, fail=fails)
@@ -268,7 +269,7 @@ def test_a_failed_creation_leaves_what_was_left(kind, savepoints):
     with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
         if savepoints:
-            unit.use_savepoints()
+            unit.savepoints = Savepoints.FULL
         work.do(work.create, to=aggregate_id, fail=True)
         work.do(work.create, to=aggregate_id)
         unit.commit()
@@ -362,7 +363,7 @@ def test_what_an_undone_command_has_read_is_read_anew(kind, other):
     run(kind, "create", to=(aggregate_id := uuid4()))
     with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
         work = Work(kind, unit)
-        unit.use_savepoints()
+        unit.savepoints = Savepoints.FULL
         work.do(work.change, to=aggregate_id, fail=True)
         assert run(other, "change", to=aggregate_id) == [2]
         work.do(work.change, to=aggregate_id)

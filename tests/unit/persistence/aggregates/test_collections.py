@@ -7,6 +7,7 @@ from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, select
 from sqlalchemy.orm import registry, relationship
 
 from persistence import UnitOfWork
+from persistence.batches.segment import Savepoints
 from persistence.engine.errors import CommandRefused, SavepointsRequired
 from tests.support.own_sql import DrawerDTO, OwnSqlHarness, SafeDTO, Script, safes
 
@@ -82,7 +83,7 @@ def test_a_move_to_another_list_is_not_undone_in_memory(unit):
 
 
 def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(database, unit):
-    unit.use_savepoints()
+    unit.savepoints = Savepoints.FULL
     with unit.command():
         create_board(unit)
         roll_back_a_visit(unit, unit.session.begin_nested())
@@ -95,7 +96,7 @@ def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(unit):
         create_board(unit)
         roll_back_a_visit(unit, unit.session.connection().begin_nested())
 
-    unit.use_savepoints()
+    unit.savepoints = Savepoints.FULL
     with pytest.raises(CommandRefused, match="begin_nested"), unit.command():
         handle()
 

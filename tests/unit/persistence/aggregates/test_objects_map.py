@@ -25,6 +25,7 @@ from sqlalchemy.orm import composite, registry
 from domain.messages import Event
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from persistence.aggregates.repository import ORMRepository
+from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
 from persistence.unit_of_work import UnitOfWork
@@ -202,7 +203,7 @@ def test_a_failed_change_is_undone_by_the_savepoint(database, tables, made, attr
     before = getattr(dto, attribute)
     other = Place(7, 7) if attribute == "place" else 7
     with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.use_savepoints()
+        unit.savepoints = Savepoints.FULL
         things = repository(unit, root)
         with suppress(Bug), unit.command():
             thing = things.get(dto.id)
@@ -273,7 +274,7 @@ def test_a_change_within_a_value_is_undone(database, tables, has_savepoints):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
     with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
         if has_savepoints:
-            unit.use_savepoints()
+            unit.savepoints = Savepoints.FULL
         boxes = repository(unit, BoxDTO)
         with suppress(Bug), unit.command():
             boxes.get(box.id).dto.sides.append(2)
@@ -379,7 +380,7 @@ def test_what_was_changed_and_not_saved_is_not_written(database):
 def test_a_lock_that_went_with_its_savepoint_is_taken_again(database, statements):
     (order_id,) = place_orders(database, 1)
     with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.use_savepoints()
+        unit.savepoints = Savepoints.FULL
         for _ in range(2):
             statements.clear()
             with suppress(Bug), unit.command():

@@ -23,6 +23,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
+from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import CommandRefused, ConcurrentWrite, TransactionConflict
 from persistence.unit_of_work import UnitOfWork
@@ -443,7 +444,7 @@ def test_a_change_within_an_attribute_is_written(batch, database, baskets):
 
 
 def test_with_savepoints_what_is_refused_is_undone_alone(batch, database, baskets):
-    batch.unit.use_savepoints()
+    batch.unit.savepoints = Savepoints.FULL
     dtos = batch.unit.identity_map(BasketDTO, "basket")
     with batch.unit.command():
         dtos.put(basket := BasketDTO(uuid4()), [happened()])
@@ -457,7 +458,7 @@ def test_with_savepoints_what_is_refused_is_undone_alone(batch, database, basket
 
 def test_with_savepoints_a_command_finds_what_the_database_made_of_the_one_before(batch, database):
     thing_id = new_id()
-    batch.unit.use_savepoints()
+    batch.unit.savepoints = Savepoints.FULL
     batch.handle(Create(thing_id=thing_id))
     with batch.unit.command():
         batch.unit.session.execute(things.update().values(value="No. 4711"))

@@ -185,7 +185,7 @@ def test_what_is_chosen_is_found_and_nothing_else(database, wanted, selection):
     store(database, reason="50 and off", body=b"its", component="shipping", **selection_of(wanted))
     assert [letter.id for letter in views(database).newest(selection, 10)] == [found]
     assert views(database).count(selection) == 1
-    assert views(database).in_order(selection) == [found]
+    assert views(database).ids_in_replay_order(selection) == [found]
 
 
 @pytest.mark.parametrize("text", ["müller & söhne", "MÜLLER & SÖHNE", "Müller & Söhne"])
@@ -205,7 +205,7 @@ def test_a_text_is_found_in_any_case_and_however_json_has_escaped_it(database, t
     found = [store(database, body=body) for body in bodies]
     found += [store(database, reason=name.upper()), store(database, traceback=name)]
     store(database, body=b'{"name": "Miller & Sohne"}')
-    assert views(database).in_order(DeadLetterSelection(text=text)) == found
+    assert views(database).ids_in_replay_order(DeadLetterSelection(text=text)) == found
 
 
 @pytest.mark.parametrize("name", ["Иван", "山田", "é", "Ίω", "Ii", "😀"])
@@ -214,7 +214,7 @@ def test_a_name_without_plain_letters_is_found(database, name):
     found = [store(database, body=body.encode()) for body in bodies]
     found.append(store(database, reason=name))
     store(database, body=b"plain letters")
-    assert views(database).in_order(DeadLetterSelection(text=name)) == found
+    assert views(database).ids_in_replay_order(DeadLetterSelection(text=name)) == found
 
 
 @pytest.mark.parametrize("text", ["\0", "\\", "%", "_", ".", ".*", "(", "\ud800"])
@@ -243,9 +243,9 @@ def test_a_walk_meets_every_letter_in_batches(database, monkeypatch):
 
 def test_what_comes_later_is_not_chosen(database):
     first = store(database)
-    frozen = DeadLetterSelection(up_to=views(database).last())
+    frozen = DeadLetterSelection(up_to=views(database).last_id())
     store(database)
-    assert views(database).in_order(frozen) == [first]
+    assert views(database).ids_in_replay_order(frozen) == [first]
 
 
 def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(database, monkeypatch):
@@ -261,7 +261,13 @@ def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(datab
     first = store(database, attempts=[at(7)], **replayed)
     odd = {"properties": {"headers": {"retry-origin": f"{at(0)} first"}}}
     fourth = store(database, died_at=NOW + timedelta(minutes=4), **odd)
-    assert views(database).in_order(ALL_DEAD_LETTERS) == [first, second, third, fourth, last]
+    assert views(database).ids_in_replay_order(ALL_DEAD_LETTERS) == [
+        first,
+        second,
+        third,
+        fourth,
+        last,
+    ]
 
 
 def test_a_letter_is_written_with_its_fingerprint(database):
@@ -305,15 +311,15 @@ def test_letters_of_one_cause_are_a_group(database):
 
 def test_what_is_said_of_a_group_stays_with_it(database):
     store(database, fingerprint="a")
-    grouped(database).say("a", note="call the shop")
-    grouped(database).say("a", owner="ann", on_hold=True)
-    DeadLetterGroups(database, "shipping").say("a", note="another")
+    grouped(database).annotate("a", note="call the shop")
+    grouped(database).annotate("a", owner="ann", on_hold=True)
+    DeadLetterGroups(database, "shipping").annotate("a", note="another")
     purge(database, "tests", ALL_DEAD_LETTERS)
     store(database, fingerprint="a")
     group = grouped(database).find("a")
     assert group
     assert (group.note, group.owner, group.on_hold) == ("call the shop", "ann", True)
-    grouped(database).say("a", note=None, on_hold=False)
+    grouped(database).annotate("a", note=None, on_hold=False)
     group = grouped(database).find("a")
     assert group
     assert (group.note, group.owner, group.on_hold) == (None, "ann", False)
@@ -322,9 +328,9 @@ def test_what_is_said_of_a_group_stays_with_it(database):
 def test_a_group_on_hold_does_not_go_with_all_others(database):
     held = store(database, fingerprint="a", kind="crash")
     awake = [store(database, fingerprint="b"), store(database)]
-    grouped(database).say("a", on_hold=True)
-    assert views(database).in_order(DeadLetterSelection(but_held=True)) == awake
-    assert held in views(database).in_order(ALL_DEAD_LETTERS)
+    grouped(database).annotate("a", on_hold=True)
+    assert views(database).ids_in_replay_order(DeadLetterSelection(but_held=True)) == awake
+    assert held in views(database).ids_in_replay_order(ALL_DEAD_LETTERS)
 
 
 def test_what_is_imported_is_there_once(database):

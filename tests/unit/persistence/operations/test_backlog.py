@@ -105,7 +105,7 @@ def test_commands_that_wait_are_counted_by_reason_with_the_bytes_of_their_bodies
 def test_dead_letters_of_a_group_on_hold_do_not_alert(database):
     held, own = ({**letter("crash"), "fingerprint": name} for name in ("held", "own"))
     store(database, dead_letters, held, own, letter("crash"))
-    DeadLetterGroups(database, "tests").say("held", on_hold=True)
+    DeadLetterGroups(database, "tests").annotate("held", on_hold=True)
     found = read_backlog(database, "tests")
     assert (found.dead_letters["crash"], found.not_on_hold["crash"]) == (3, 2)
 

@@ -190,7 +190,9 @@ def test_a_sender_does_not_say_which_letter_is_replayed_first(harness):
     for each in ({}, headers):
         harness.processor.apply([read(CREATE, b"{", user_id="shop", headers=each)])
     letters = DeadLetterReader(harness.database, "tests")
-    assert letters.in_order(ALL_DEAD_LETTERS) == [letter["id"] for letter in harness.letters()]
+    assert letters.ids_in_replay_order(ALL_DEAD_LETTERS) == [
+        letter["id"] for letter in harness.letters()
+    ]
 
 
 # Cancellations

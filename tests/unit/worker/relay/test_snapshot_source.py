@@ -171,7 +171,7 @@ def test_a_snapshot_that_was_sent_in_two_passes_so_far_starts_again(shop, are_re
         "after": str(UUID(int=2)),
         "are_removed": are_removed,
     }
-    OperationStore(shop.database, "tests").note(shop.begin_snapshot("order"), snapshot=two_passes)
+    OperationStore(shop.database, "tests").update(shop.begin_snapshot("order"), snapshot=two_passes)
 
     assert shop.finish() == {"order": 4}
     assert shop.ids == [1, 2, 3, 4]
