@@ -8,8 +8,8 @@ from uuid import UUID
 from domain import QueryHandler
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CancelCommand, Command
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
-from persistence.unit_of_work import UnitOfWork
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from worker import dispatch
@@ -189,33 +189,16 @@ class Component:
             raise Undecodable("invalid", reason)
         return tuple(dict.fromkeys(names))
 
-    def unit_of_work(self, heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat) -> UnitOfWork:
-        """Create a unit of work on the component's database.
-
-        Args:
-            heartbeat: Called between slow steps, to keep a broker connection alive.
-
-        Returns:
-            The unit of work, for use in a `with` block.
-        """
-        return UnitOfWork(self.database, self.settings.component_name, heartbeat)
+    def open_batch(self, heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat) -> Batch:
+        """Create a transaction on the component's database, for use in a `with` block."""
+        return Batch(self.database, self.settings.component_name, heartbeat)
 
     def handlers(
-        self,
-        unit_of_work: UnitOfWork,
-        heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat,
+        self, batch: Batch, heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat
     ) -> dispatch.Dispatcher:
-        """Create the command handlers of all aggregates, with their dependencies and listeners.
-
-        Args:
-            unit_of_work: The transaction in which the handlers load and save aggregates.
-            heartbeat: Called between slow steps, to keep a broker connection alive.
-
-        Returns:
-            An object that passes each command to its handler.
-        """
+        """Create the handlers of all entries for a batch, with their dependencies and listeners."""
         return dispatch.Dispatcher(
-            self.entries, self.aggregate_by_command, self.settings, unit_of_work, heartbeat
+            self.entries, self.aggregate_by_command, self.settings, batch, heartbeat
         )
 
     def read_database(self) -> Database:

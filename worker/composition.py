@@ -9,6 +9,7 @@ from domain.messages import Command
 from persistence.aggregates.field_types import warn_of_unfit_columns
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.engine import errors
+from persistence.unit_of_work import UnitOfWork
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
@@ -121,7 +122,7 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     _try_factories(component)
     # Creating the repositories and the views checks their mappings.
     for entry in entries:
-        entry.repository(component.unit_of_work())
+        entry.repository(UnitOfWork(component.open_batch()))
         entry.views(component.database)
         entry.mapping.check_column_names(is_postgresql=component.database.is_postgresql)
         warn_of_unfit_columns(entry.mapping.dto)
@@ -131,14 +132,15 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
 def _try_factories(component: Component) -> None:
     """Create the handlers and listeners, unless one needs a database that is busy or away."""
     try:
-        with component.unit_of_work() as unit, errors.translate_errors_of_our_database():
+        with component.open_batch() as batch, errors.translate_errors_of_our_database():
+            unit = UnitOfWork(batch)
             for entry in component.entries:
                 factory = entry.dependencies
                 check_handler_dependencies(
                     entry, factory(unit, component.settings) if factory else {}
                 )
-        with component.unit_of_work() as unit:
-            component.handlers(unit)
+        with component.open_batch() as batch:
+            component.handlers(batch)
     except (errors.AmbiguousDatabaseError, errors.SchemaUnavailable):
         raise  # Waiting does not bring a missing table or privilege.
     except (errors.TransactionConflict, errors.DatabaseUnavailable) as error:

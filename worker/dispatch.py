@@ -10,10 +10,12 @@ from domain import CommandHandler, Listener
 from domain.ids import AggregateId
 from domain.introspection import DefinitionError
 from domain.messages import Command, Event
+from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import ORMRepository
+from persistence.batches.batch import Batch
 from persistence.columns.copies import unshared
 from persistence.engine.errors import LockTimeout, SegmentRefused, translate_errors_of_our_database
-from persistence.unit_of_work import UnitOfWork, batch_of
+from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate
 from worker.definition.entry import AggregateKindAndId, Entry
 from worker.definition.service import Service, ServiceHandler
@@ -46,11 +48,12 @@ class Dispatcher:
         entries: Collection[Entry],
         aggregate_by_command: Mapping[type[Command], Entry],
         settings: Settings,
-        unit_of_work: UnitOfWork,
+        batch: Batch,
         heartbeat: Heartbeat,
         replacements: Mapping[str, Mapping[str, Any]] | None = None,
     ) -> None:
         """Create the handlers. A test's `replacements` override dependencies, by aggregate name."""
+        self._batch = batch
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
         self._entries = entries
@@ -60,18 +63,21 @@ class Dispatcher:
         self._has_listeners = any(entry.listeners for entry in entries)
         self._eager_handlers: list[Entry] = []
         self._eager_listeners: list[ListenerFactory] = []
-        self._use(unit_of_work)
+        self._enter_segment()
         with translate_errors_of_our_database():
             self._call_all_factories()
 
-    def _use(self, unit_of_work: UnitOfWork) -> None:
-        self._unit = unit_of_work
+    def _enter_segment(self) -> None:
+        # A new object, because a project may cache what it has loaded by its unit of work. An
+        # earlier one that a project has kept acts on the new segment, too.
+        self._unit = UnitOfWork(self._batch)
         self._repositories: dict[str, ORMRepository[Any]] = {}
         self._handlers: dict[str, Handler] = {}
-        self._listeners = _Listeners(self._aggregates, unit_of_work)
+        saved_events = self._batch.segment.saved_events
+        self._listeners = _Listeners(self._aggregates, self._unit, saved_events)
 
     def _call_all_factories(self) -> None:
-        batch = batch_of(self._unit)
+        batch = self._batch
         attribute_count = len(vars(self._unit))
 
         def may_affect_others(earlier_request_count: int) -> bool:
@@ -90,9 +96,9 @@ class Dispatcher:
                 if may_affect_others(request_count):
                     self._eager_listeners.append(factory)
 
-    def begin_segment(self, unit_of_work: UnitOfWork) -> None:
-        """Go on with the unit of work of a later segment. May raise `SegmentRefused`."""
-        self._use(unit_of_work)
+    def begin_segment(self) -> None:
+        """Go on with the batch's new segment. May raise `SegmentRefused`."""
+        self._enter_segment()
         with _calling_factories_again():
             for entry in self._eager_handlers:
                 self.handler_of(entry)
@@ -161,7 +167,7 @@ class Dispatcher:
 
     def _create_handler(self, entry: Entry) -> Handler:
         if isinstance(entry, Service):
-            return entry.create_handler(self._unit, self._dependencies_of(entry))
+            return entry.create_handler(self._batch, self._dependencies_of(entry))
         repository = self._repository(entry.name)
         handler: CommandHandler[Any] = entry.handler(repository, **self._dependencies_of(entry))
         if self._has_listeners and entry.handler.commands():
@@ -207,13 +213,18 @@ class Dispatcher:
 class _Listeners:
     """Passes each saved event once to the listeners of its handler and of its aggregate."""
 
-    def __init__(self, aggregates: Mapping[str, Aggregate], unit_of_work: UnitOfWork) -> None:
+    def __init__(
+        self,
+        aggregates: Mapping[str, Aggregate],
+        unit_of_work: UnitOfWork,
+        saved_events: list[SavedEvent],
+    ) -> None:
         self._aggregates = aggregates
         self._unit = unit_of_work
         # A list: a factory need not be hashable, and each `object.method` has another identity.
         self._created: list[tuple[ListenerFactory, Listener]] = []
         self._by_aggregate: dict[str, list[Listener]] = {}
-        self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
+        self._saved_events = saved_events  # the list that the repositories extend
         self._heard_count = 0
         self._handled_aggregate = ""
 

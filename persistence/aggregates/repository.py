@@ -39,7 +39,7 @@ class ORMRepository(Repository[A]):
     _identity_map: IdentityMap[Any]
     _aggregate_class: type[A]
     name: str  # the public name of the type
-    _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
+    _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the segment
     _clock: Callable[[], datetime] | None = None
     _read_context: Callable[[], CommandContext] = CommandContext
     _publications: list[AddedPublication] = field(default_factory=list)  # that of the segment

@@ -1,15 +1,18 @@
 """A batch: one transaction for many commands, with its locks, inbox, outbox and commit."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import partial
+from uuid import UUID
 
 from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError
 
+from domain.context import CommandContext
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
-from persistence.batches.segment import Segment
+from persistence.batches.segment import ProjectSession, Segment
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
 from persistence.engine.bulk import TableRows, WriteStatement, plan_writes
@@ -21,26 +24,42 @@ from persistence.outbox.publications import PublicationStore
 from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.tasks.claims import TaskRows
+from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
 
 
-class Batch:
-    """The transaction behind a `UnitOfWork`, which describes its arguments and stores.
+class NoRunningCommand(AttributeError):
+    """`context` was read between commands. A constructor may ask for it with `hasattr`."""
+
+
+class Batch(AbstractContextManager["Batch"]):
+    """A database transaction, with a store for each of the component's tables.
+
+    The changes of the aggregates, the inbox and the outbox are committed together or not at all.
+    Leaving its block without `commit` rolls back. Every method that reads or writes may raise a
+    `PersistenceError`. A project sees it only through a `UnitOfWork`.
+
+    Args:
+        database: The database to use.
+        component: The name of the component, which marks its rows in the shared tables.
+        alive: A heartbeat that is called before each write, because each may be slow. It may raise
+            to abort the transaction.
 
     Attributes:
         segment: The current segment. All earlier ones are written.
-        time: The time that its commands share, once that is fixed.
         session_request_count: How often a project has asked for the session.
         is_unit_a_key: Whether a project has used a unit of work as the key of a cache.
     """
 
-    def __init__(self, database: Database, component: str, alive: Callable[[], None]) -> None:
-        self.database = database
-        self.component_name = component
+    def __init__(
+        self, database: Database, component: str, alive: Callable[[], None] = lambda: None
+    ) -> None:
+        self._database = database
+        self._component_name = component
         self._alive = alive
         self.transaction = Transaction(database)
         self.segment = Segment(self.transaction, component, alive)
-        self.time: datetime | None = None
-        self.is_written = False
+        self._time: datetime | None = None
+        self._is_written = False
         self.session_request_count = 0
         self.is_unit_a_key = False
         self._catalogue: Catalogue | None = None
@@ -55,17 +74,62 @@ class Batch:
         self.tasks = TaskRows(self.transaction, component)
         self.dead_letters = DeadLetterStore(self.transaction, component)
 
+    def __exit__(self, error_class: object, error: object, traceback: object) -> None:
+        try:
+            with translate_driver_errors():
+                self.segment.close()
+                self.transaction.close()
+        except errors.PersistenceError:
+            if error is None:
+                # Otherwise the exception in flight, a stop or the first failure, matters more.
+                raise
+
+    @property
+    def session(self) -> ProjectSession:
+        """The session of the current segment."""
+        self.session_request_count += 1
+        return self.segment.project_session
+
     @property
     def lost_parts(self) -> list[DroppedJsonKeys]:
+        """The JSON keys of stored value objects that this transaction has dropped."""
         return self._earlier_lost_parts + self.segment.lost_parts
 
     @property
     def needed_savepoints(self) -> bool:
+        """Whether a command's savepoint has done what memory could not have."""
         return self._earlier_needed_savepoints or self.segment.needed_savepoints
 
+    def now(self) -> datetime:
+        """Return the current time by the database's clock, in UTC."""
+        return self._database.now()
+
     def fix_time(self) -> datetime:
-        self.time = self.database.now()
-        return self.time
+        """Read the database's clock once for all commands, and return that time."""
+        self._time = self.now()
+        return self._time
+
+    def shared_time(self) -> datetime:
+        """Return the time from which the delays of follow-ups count: a handler's `now`."""
+        return self._time or self.now()
+
+    def command_context(self) -> CommandContext:
+        """Return the context of the running command, or raise `NoRunningCommand`."""
+        build_context = self.segment.build_context
+        if build_context is None:
+            raise NoRunningCommand(
+                "No command is running, so there is no `context`. A handler, a listener or a"
+                " dependency is created for many commands: read `context` when it is called."
+            )
+        return build_context()
+
+    def list_heads(
+        self, keys: Iterable[UUID], ignored_row_ids: Iterable[int], now: datetime
+    ) -> dict[UUID, WaitListHead]:
+        """Return the first command of each of these wait lists, without the ignored rows."""
+        return read_wait_list_heads(
+            self.transaction, self._component_name, keys, ignored_row_ids, now
+        )
 
     def require_proofs(self, catalogue: Catalogue) -> None:
         """Have each command examined at its end, by facts that `write` then confirms."""
@@ -92,7 +156,7 @@ class Batch:
         if self._has_used_earlier_segment:  # The project has caught the error.
             self._refuse_earlier_segment()
         self.segment.refuse_changes_of_earlier_objects()
-        self.is_written = True
+        self._is_written = True
         small_write = self.segment.take_small_write()
         self.segment.write()
         self._write_buffers(small_write)
@@ -103,11 +167,12 @@ class Batch:
             self._alive()
             self._catalogue.confirm(self.transaction)
 
-    def close(self) -> None:
-        """Roll back what is not committed, and release the connection."""
+    def commit(self) -> None:
+        """Write the pending changes, unless `write` was called, and commit."""
+        if not self._is_written:
+            self.write()
         with translate_driver_errors():
-            self.segment.close()
-            self.transaction.close()
+            self.transaction.commit()
 
     def _run_write_step(self, step: Callable[[], None]) -> None:
         self._alive()
@@ -140,7 +205,7 @@ class Batch:
         except NotSupportedError as error:
             if errors.classify_database_error(error) is not errors.StatementRefused:
                 raise
-            self.database.mark_table_with_rules(table)
+            self._database.mark_table_with_rules(table)
             raise errors.TransactionConflict(
                 f"The table {table.name} needs its own statement."
             ) from None

@@ -145,7 +145,10 @@ class Segment:
         """The session that a project gets from its unit of work."""
         return self.session
 
-    def identity_map(self, dto_class: type[D], name: str, *, removable: bool) -> IdentityMap[D]:
+    def identity_map(
+        self, dto_class: type[D], name: str, *, removable: bool = False
+    ) -> IdentityMap[D]:
+        """Return the one identity map of a mapped class. May raise `MappingError`."""
         if dto_class not in self._map_by_class:
             identity_map = self._create_identity_map(dto_class, name, removable)
             self._map_by_class[dto_class] = identity_map
@@ -195,8 +198,25 @@ class Segment:
 
     # One command
 
-    def command(self, build_context: Callable[[], CommandContext]) -> AbstractContextManager[None]:
-        """Begin a command, as `UnitOfWork.command` describes it."""
+    def command(
+        self, build_context: Callable[[], CommandContext] = CommandContext
+    ) -> AbstractContextManager[None]:
+        """Begin one command, so that its changes can be undone without the others'.
+
+        Args:
+            build_context: Called whenever the command's `context` is read.
+
+        Returns:
+            A context manager that undoes the command's changes if its block raises.
+
+        Raises:
+            SavepointsRequired: From the block, if the command cannot be undone, or the database
+                may have rejected its writes only because of other commands.
+            CommandRefused: From the block, if the database rejected the command's writes under
+                full savepoints.
+            PersistenceError: From the block, if an outage, a deadlock or a lock timeout has ended
+                the whole transaction.
+        """
         self.command_count += 1
         self.build_context = build_context
         self._variables = copy_context()
@@ -214,6 +234,7 @@ class Segment:
         return _Command(self._end_command, self._undo_command_in_memory)
 
     def discard_command(self) -> None:
+        """Have the running command undone when its block ends."""
         self._is_discarded = True
 
     def stray_attributes(self) -> list[StrayAttribute]:

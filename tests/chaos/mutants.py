@@ -19,13 +19,13 @@ from sqlalchemy import select
 
 from domain.follow_ups import follow_ups_from_result
 from domain.messages import Task
+from persistence.batches.batch import Batch
 from persistence.engine import process_locks
 from persistence.engine.bulk import TableRows
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
 from persistence.inbox import results
 from persistence.inbox.store import Inbox
 from persistence.tables import retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.store import RowLockResult, WaitingCommandStore
@@ -80,7 +80,7 @@ def no_inbox() -> None:
 
 def publish_before_commit() -> None:
     """Events leave while the transaction is open, which then dies with its process."""
-    write = UnitOfWork.write
+    write = Batch.write
     warnings.filterwarnings("ignore", "BlockingConnection is deprecated")
 
     def leak(self: Any) -> None:
@@ -98,7 +98,7 @@ def publish_before_commit() -> None:
                     )
             os._exit(1)
 
-    mutate(UnitOfWork, "write", leak)
+    mutate(Batch, "write", leak)
 
 
 def relay_without_lock() -> None:
@@ -199,24 +199,24 @@ def back_after_a_read() -> None:
 
 def follow_ups_after_commit() -> None:
     """Store the follow-ups of a batch in a second transaction, a moment after their causes."""
-    commit = UnitOfWork.commit
-    unstored: WeakKeyDictionary[UnitOfWork, list[Any]] = WeakKeyDictionary()
+    commit = Batch.commit
+    unstored: WeakKeyDictionary[Batch, list[Any]] = WeakKeyDictionary()
 
-    def keep_in_memory(unit: UnitOfWork, component: Any, follow_up: Any) -> None:
-        unstored.setdefault(unit, []).append((component, follow_up))
+    def keep_in_memory(batch: Batch, component: Any, follow_up: Any) -> None:
+        unstored.setdefault(batch, []).append((component, follow_up))
 
-    def commit_and_then_store(self: UnitOfWork) -> None:
+    def commit_and_then_store(self: Batch) -> None:
         commit(self)
         if self not in unstored:
             return
         sleep(0.3)  # Widens the gap, so that a few faults are enough to hit it.
-        with UnitOfWork(self._database, self._component_name) as second_unit:
+        with Batch(self._database, self._component_name) as second_batch:
             for component, follow_up in unstored.pop(self):
-                store_follow_up(second_unit, component, follow_up)
-            commit(second_unit)
+                store_follow_up(second_batch, component, follow_up)
+            commit(second_batch)
 
     mutate(follow_ups_module, "store_follow_up", keep_in_memory)
-    mutate(UnitOfWork, "commit", commit_and_then_store)
+    mutate(Batch, "commit", commit_and_then_store)
 
 
 def publish_internal_outcomes() -> None:

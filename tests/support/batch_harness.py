@@ -7,13 +7,13 @@ from uuid import UUID, uuid4
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import inbox, outbox
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -108,7 +108,7 @@ def waiting(world: BatchHarness, **properties: Any) -> DecodedMessage:
     return received
 
 
-def unwritable(unit: UnitOfWork) -> None:
+def unwritable(batch: Batch) -> None:
     raise DatabaseUnavailable("gone")
 
 

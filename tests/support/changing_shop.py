@@ -44,12 +44,12 @@ component = compose(read_settings())
 with component.database, component.read_database() as reader:
     for source in sys.argv[1:]:
         dto = eval(f"OrderDTO({source})", vars(module))
-        with component.unit_of_work() as unit:
-            handlers = component.handlers(unit)
+        with component.open_batch() as batch:
+            handlers = component.handlers(batch)
             create = module.Create(order_id=dto.id)
             handlers.lock([create])
             handlers.handle(create)
-            unit.commit()
+            batch.commit()
         table = entry.mapping.table
         values = {name: getattr(dto, name) for name in table.c.keys() if name != "version"}
         component.database.write(table.update().where(table.c.id == dto.id).values(values))

@@ -13,9 +13,9 @@ from typing import Any
 
 from alembic.operations import Operations
 
+from persistence.batches.batch import Batch
 from persistence.inbox.store import Inbox
 from persistence.relay_session import RelaySession
-from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.cli import main
@@ -25,8 +25,8 @@ from worker.relay.publisher import BatchPublisher
 CONSUMER_POINTS = {
     "after receive": (Processor, "apply", "before"),
     "after inbox read": (Inbox, "read_together_with", "after"),
-    "before flush": (UnitOfWork, "write", "before"),
-    "before commit": (UnitOfWork, "write", "after"),
+    "before flush": (Batch, "write", "before"),
+    "before commit": (Batch, "write", "after"),
     "after commit before ack": (Intake, "acknowledge", "before"),
     "after ack": (Intake, "acknowledge", "after"),
 }
@@ -65,7 +65,7 @@ def arm(point: str, fuse: _Fuse) -> None:
             if not arguments[0]:
                 return method(self, *arguments)
         # Without a name, it only asks the database something.
-        if owner is UnitOfWork and not self._component_name:
+        if owner is Batch and not self._component_name:
             return method(self, *arguments, **keywords)
         if when == "before":
             fuse.arrive()

@@ -12,10 +12,10 @@ from uuid import UUID, uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.tables import inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.due_commands import DueCommands
 from tests.sample.thing_table import things
@@ -136,7 +136,7 @@ class WaitListHarness:
 
     def die(self, do: Callable[[], None]) -> None:
         """A consumer dies before its commit; another one begins, which has counted nothing."""
-        with patch.object(UnitOfWork, "write", self.end_process), suppress(Crash):
+        with patch.object(Batch, "write", self.end_process), suppress(Crash):
             do()
         self.consumers = [self._consumer() for _ in self.consumers]
 

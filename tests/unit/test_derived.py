@@ -147,9 +147,9 @@ def test_a_command_goes_from_the_wire_to_the_readers(basket, sqlite):
     }
     command = made.codec.decode("basket.Fill", content)
     assert command.lines == (Line("tea", Decimal("1.50"), 2),)
-    with made.database, made.unit_of_work() as unit:
-        (event,) = made.handlers(unit).handle(command)
-        unit.commit()
+    with made.database, made.open_batch() as batch:
+        (event,) = made.handlers(batch).handle(command)
+        batch.commit()
     assert (event.basket_id, event.total) == (command.basket_id, Decimal("3.00"))
     type_, version, body = made.codec.encode(event)
     assert (type_, version) == ("basket.Filled", 1)

@@ -14,9 +14,9 @@ from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
+from persistence.batches.batch import Batch
 from persistence.columns import ExactDecimal
 from persistence.engine.database import Database
-from persistence.unit_of_work import UnitOfWork
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.catalogue import SchemaCatalogue
@@ -84,13 +84,13 @@ def pay(bank: Database, account_id: UUID, amount: str) -> str:
     """Apply one command in a transaction of its own, and return the event's balance."""
     body = {"command_id": str(uuid4()), "account_id": str(account_id), "amount": amount}
     command = CODEC.decode("account.Pay", parse_json_body(json.dumps(body).encode()))
-    with UnitOfWork(bank, "tests") as unit:
-        dtos = unit.identity_map(AccountDTO, "account")
+    with Batch(bank, "tests") as batch:
+        dtos = batch.segment.identity_map(AccountDTO, "account")
         account = dtos.get(account_id) or AccountDTO(account_id)
         account.balance += command.amount
         event = Paid(command_id=command.command_id, account_id=account_id, balance=account.balance)
         dtos.put(account, [event])
-        unit.commit()
+        batch.commit()
     return json.loads(CODEC.encode(event)[2])["balance"]
 
 

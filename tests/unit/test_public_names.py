@@ -5,6 +5,7 @@ from pkgutil import resolve_name
 
 import pytest
 
+from persistence import UnitOfWork
 from worker import Aggregate
 
 NAMES = {
@@ -42,6 +43,11 @@ def test_a_released_name_is_still_exported(package):
     for name in NAMES[package].split():
         assert name in module.__all__
         assert hasattr(module, name), name
+
+
+def test_a_unit_of_work_has_only_the_members_of_the_manual():
+    members = {name for name in dir(UnitOfWork(batch=None)) if not name.startswith("_")}
+    assert members == {"context", "insert", "session"}
 
 
 def test_an_aggregate_takes_what_the_docs_say():

@@ -28,7 +28,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
 from persistence.table_derivation import plural, table
-from persistence.unit_of_work import UnitOfWork, batch_of
+from persistence.unit_of_work import UnitOfWork, create_repository
 from schemas import CommandSchema, EventSchema
 from worker.definition.entry import Entry, command_module_of, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
@@ -197,15 +197,8 @@ class Aggregate(Entry):
         Returns:
             The repository.
         """
-        dtos = unit_of_work.identity_map(self._mapped_dto, self.name, removable=self.removable)
-        return ORMRepository(
-            dtos,
-            self.aggregate,
-            self.name,
-            unit_of_work.follow_ups,
-            unit_of_work.batch_time,
-            unit_of_work.command_context,
-            batch_of(unit_of_work).segment.publications,
+        return create_repository(
+            unit_of_work, self._mapped_dto, self.aggregate, self.name, self.removable
         )
 
     @cached_property

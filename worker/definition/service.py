@@ -26,7 +26,7 @@ from domain.messages import Command, CommandAccepted, Event
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import AddedPublication
 from persistence.application import MetaData, Session, register_service_metadata
-from persistence.unit_of_work import UnitOfWork, batch_of
+from persistence.batches.batch import Batch
 from worker.definition.entry import (
     Dependencies,
     Entry,
@@ -88,9 +88,9 @@ class ServiceHandler:
         now: datetime
         context: CommandContext
     else:
-        session = FallbackAttribute(lambda handler: _binding_of(handler).unit.session)
-        now = FallbackAttribute(lambda handler: _binding_of(handler).unit.batch_time())
-        context = FallbackAttribute(lambda handler: _binding_of(handler).unit.command_context())
+        session = FallbackAttribute(lambda handler: _binding_of(handler).batch.session)
+        now = FallbackAttribute(lambda handler: _binding_of(handler).batch.shared_time())
+        context = FallbackAttribute(lambda handler: _binding_of(handler).batch.command_context())
     _methods: ClassVar[dict[type[Command], Callable[[Any, Any], object]]] = {}
 
     def __init_subclass__(cls, **options: Any) -> None:
@@ -136,7 +136,7 @@ class ServiceHandler:
             DomainError: The method rejects the command.
             TypeError: It has not returned `done()`, or has given that an unknown event.
         """
-        service, unit = _binding_of(self)
+        service, batch = _binding_of(self)
         method = self._methods[type(command)]
         key = service.key(command)  # first, since the method may change its command
         change = method(self, command)
@@ -146,10 +146,11 @@ class ServiceHandler:
                 f" {type(change).__name__}. Return `self.done()`, with the events if there are any."
             )
         events = [service.public_event(each, key, command) for each in change.domain_events]
-        unit.saved_events().extend(SavedEvent(each, service.name, key, None) for each in events)
-        unit.follow_ups.extend(change.follow_ups)
+        segment = batch.segment
+        segment.saved_events.extend(SavedEvent(each, service.name, key, None) for each in events)
+        segment.follow_ups.extend(change.follow_ups)
         added = [AddedPublication(each, service.name, key) for each in change.publications]
-        batch_of(unit).segment.publications.extend(added)
+        segment.publications.extend(added)
         if events:
             return events
         command_type = f"{service.name}.{type(command).__name__}"
@@ -260,10 +261,10 @@ class Service(Entry):
     def referenced_aggregates(self, command: Command) -> list[tuple[str, AggregateId]]:
         return [(self.name, self.key(command))]
 
-    def create_handler(self, unit: UnitOfWork, dependencies: dict[str, Any]) -> ServiceHandler:
+    def create_handler(self, batch: Batch, dependencies: dict[str, Any]) -> ServiceHandler:
         handler = self.handler.__new__(self.handler)
         # Before the constructor, which may use `session`, and need not call that of its base.
-        vars(handler)[_BINDING_ATTRIBUTE] = _Binding(self, unit)
+        vars(handler)[_BINDING_ATTRIBUTE] = _Binding(self, batch)
         self.handler.__init__(handler, **dependencies)
         return handler
 
@@ -292,10 +293,10 @@ def describe_missing_view(name: str) -> str:
 
 
 class _Binding(NamedTuple):
-    """The entry and the unit of work that the worker gives to a handler."""
+    """The entry and the batch that the worker gives to a handler."""
 
     service: Service
-    unit: UnitOfWork
+    batch: Batch
 
 
 _BINDING_ATTRIBUTE = "_service_binding"

@@ -213,9 +213,9 @@ class OperatorActions:
         self.record("snapshot", queue=queue, aggregates=kinds)
         request = SnapshotRequest(queue, str(command_id), {CAUSATION_HEADER: str(command_id)})
         row = request.to_operation_row(self._component_name, self.actor, command_id, kinds)
-        with self.component.unit_of_work() as unit:
-            operation_id = insert_replay_or_snapshot_row(unit.session, unit.now(), row)
-            unit.commit()
+        with self.component.open_batch() as batch:
+            operation_id = insert_replay_or_snapshot_row(batch.session, batch.now(), row)
+            batch.commit()
         return operation_id
 
     # Missed events

@@ -201,11 +201,11 @@ class Republication(AbstractContextManager["Republication"]):
         messages = [
             each._replace(headers=each.headers | {REPUBLISHED_HEADER: True}) for each in events
         ]
-        with self._component.unit_of_work() as unit:
+        with self._component.open_batch() as batch:
             for message in messages:
                 key = self._ordering_key(message)
-                unit.outbox.add(message, reply_to=self.selection.queue, aggregate_id=key)
-            unit.commit()
+                batch.outbox.add(message, reply_to=self.selection.queue, aggregate_id=key)
+            batch.commit()
         self.sent += len(messages)
 
     def _ordering_key(self, event: OutgoingMessage) -> UUID:

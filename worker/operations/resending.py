@@ -6,6 +6,7 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.messages import Task
+from persistence.batches.batch import Batch
 from persistence.dead_letters.reader import replay_origin_header_for
 from persistence.dead_letters.store import PUBLICATION_PROPERTY, DeadLetterView
 from persistence.engine.errors import ConcurrentWrite
@@ -13,7 +14,6 @@ from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
-from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import CommandAttempt, LastAttempt, NewWaitingCommand, Reason
 from worker.component import Component
@@ -73,8 +73,8 @@ class DeadLetterResender:
         skip_reasons: dict[int, str] = {}
         drop_reasons: dict[int, str] = {}
         dates: dict[int, datetime] = {}
-        with self.component.unit_of_work() as unit:
-            letters = unit.dead_letters.lock(letter_ids)
+        with self.component.open_batch() as batch:
+            letters = batch.dead_letters.lock(letter_ids)
             for letter_id in letter_ids:
                 if letter_id not in letters:
                     skip_reasons[letter_id] = f"There is no dead letter {letter_id}."
@@ -84,34 +84,34 @@ class DeadLetterResender:
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             commands = [decoded for _, decoded in prepared.values() if decoded]
-            unit.inbox.read([command.command_id for command in commands if command.command_id])
+            batch.inbox.read([command.command_id for command in commands if command.command_id])
             keys = {
                 letter.id: self._wait_list_of(letter, item) for letter, item in prepared.values()
             }
-            now = unit.now()
-            heads = unit.list_heads(set(filter(None, keys.values())), (), now)
+            now = batch.now()
+            heads = batch.list_heads(set(filter(None, keys.values())), (), now)
             for letter_id, (letter, decoded) in prepared.items():
                 key = keys[letter.id]
                 due_at = heads[key].last_date if key in heads else now
-                if drop_reason := _why_letter_is_dropped(unit, letter, decoded):
+                if drop_reason := _why_letter_is_dropped(batch, letter, decoded):
                     drop_reasons[letter_id] = drop_reason
                     sent[letter_id] = None
                     continue
                 try:
                     date = future_date(self.component, letter, decoded) if decoded else None
                     sent[letter_id] = self._store_as_waiting_or_in_outbox(
-                        unit, letter, decoded, key, due_at, date
+                        batch, letter, decoded, key, due_at, date
                     )
                     if date:
                         dates[letter_id] = date
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             if sent:
-                unit.dead_letters.delete_by_ids(sent)
+                batch.dead_letters.delete_by_ids(sent)
                 # A replay would otherwise wait until these dates for the results.
                 awaited = [None if each in dates else command for each, command in sent.items()]
-                record_replayed_messages(unit.session, self.operation_id, awaited)
-                unit.commit()
+                record_replayed_messages(batch.session, self.operation_id, awaited)
+                batch.commit()
         self.skip_reasons.update(skip_reasons)
         self.drop_reasons.update(drop_reasons)
         self.dates.update(dates)
@@ -133,7 +133,7 @@ class DeadLetterResender:
 
     def _store_as_waiting_or_in_outbox(
         self,
-        unit: UnitOfWork,
+        batch: Batch,
         letter: DeadLetterView,
         decoded: DecodedMessage | None,
         wait_list: UUID | None,
@@ -142,16 +142,16 @@ class DeadLetterResender:
     ) -> ReplayedCommand | None:
         """Store a command for its date or in its wait list, or any other message in the outbox."""
         if decoded is None and PUBLICATION_PROPERTY in letter.properties:
-            batch_of(unit).publications.add(publication_in(self.component, letter), unit.now())
+            batch.publications.add(publication_in(self.component, letter), batch.now())
             return None
         if decoded is None:
-            return_dead_letter_to_outbox(unit, letter.type or "", letter.body, letter.properties)
+            return_dead_letter_to_outbox(batch, letter.type or "", letter.body, letter.properties)
             return None
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
-        entry = _inbox_entry_for_next_attempt(unit, letter, decoded)
-        subject = Recorder(unit, self.component).subject_of(decoded)
-        unit.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
+        entry = _inbox_entry_for_next_attempt(batch, letter, decoded)
+        subject = Recorder(batch, self.component).subject_of(decoded)
+        batch.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
         is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
         first_counted = entry.attempt if is_task or date else entry.attempt - self.used_attempts
         headers = encode_headers(
@@ -166,11 +166,11 @@ class DeadLetterResender:
         message = decoded.message.to_stored_command(**headers)
         new = NewWaitingCommand(message, entry.command_id, entry.attempt)
         if is_task:
-            unit.waiting.schedule_task(new, due_at)
+            batch.waiting.schedule_task(new, due_at)
         elif date:
-            unit.waiting.schedule(new, wait_list, date)
+            batch.waiting.schedule(new, wait_list, date)
         else:
-            unit.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
+            batch.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
         cause = letter.fingerprint
         if not cause:  # An older release has stored the dead letter.
             cause = hash_dead_letter_cause(
@@ -180,16 +180,16 @@ class DeadLetterResender:
 
 
 def _why_letter_is_dropped(
-    unit: UnitOfWork, letter: DeadLetterView, decoded: DecodedMessage | None
+    batch: Batch, letter: DeadLetterView, decoded: DecodedMessage | None
 ) -> str | None:
     """Return why a dead letter is deleted without sending anything. Only foreign events are."""
     if decoded is None or stored_foreign_event(letter) is None:
         return None
-    return why_event_needs_no_replay(letter, decoded, unit.inbox.get(decoded.command_id))
+    return why_event_needs_no_replay(letter, decoded, batch.inbox.get(decoded.command_id))
 
 
 def _inbox_entry_for_next_attempt(
-    unit: UnitOfWork, letter: DeadLetterView, decoded: DecodedMessage
+    batch: Batch, letter: DeadLetterView, decoded: DecodedMessage
 ) -> InboxEntry:
     """Build the inbox entry that reopens a failed command.
 
@@ -197,7 +197,7 @@ def _inbox_entry_for_next_attempt(
         NotReplayable: The command is not in the state `failed`, or its id has another content.
     """
     assert decoded.command_id is not None  # A command without an id would not have been decoded.
-    entry = unit.inbox.get(decoded.command_id)
+    entry = batch.inbox.get(decoded.command_id)
     if entry is None:  # Retention has deleted the entry.
         return InboxEntry(decoded.command_id, decoded.digest, RETRYING, 1, None)
     if entry.status != FAILED:

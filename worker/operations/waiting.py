@@ -142,14 +142,14 @@ def cancel_commands_in_one_transaction(
 ) -> set[UUID]:
     """Cancel waiting commands in one transaction. Return the ids of those that were cancelled."""
     cancelled_ids = set()
-    with component.unit_of_work() as unit:
-        handlers = BuiltinHandlers(unit, component, Recorder(unit, component))
-        unit.inbox.read(command_ids)
+    with component.open_batch() as batch:
+        handlers = BuiltinHandlers(batch, component, Recorder(batch, component))
+        batch.inbox.read(command_ids)
         for command_id in command_ids:
             with suppress(DomainError):
                 handlers.cancel(command_id)
                 cancelled_ids.add(command_id)
-        unit.commit()
+        batch.commit()
     return cancelled_ids
 
 

@@ -6,11 +6,11 @@ from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
 from domain.messages import CancelCommand, CommandCancelled, CommandID, SendSnapshot, SnapshotBegun
+from persistence.batches.batch import Batch
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.inbox.results import RETRYING
 from persistence.operations import replays
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import TaskWait
 from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
@@ -31,10 +31,10 @@ class NotWaiting(DomainError):
 
 
 class BuiltinHandlers:
-    """Handles the built-in commands in one unit of work."""
+    """Handles the built-in commands in one batch."""
 
-    def __init__(self, unit: UnitOfWork, component: Component, recorder: Recorder) -> None:
-        self._unit = unit
+    def __init__(self, batch: Batch, component: Component, recorder: Recorder) -> None:
+        self._batch = batch
         self._component = component
         self._recorder = recorder
 
@@ -49,7 +49,7 @@ class BuiltinHandlers:
             outcome = self._handle_cancel(command, message)
         else:
             outcome = self._store_snapshot_request(command, message)
-        self._unit.outbox.add(outcome)
+        self._batch.outbox.add(outcome)
         return outcome
 
     def cancel(self, command_id: UUID) -> None:
@@ -69,14 +69,14 @@ class BuiltinHandlers:
 
         If another transaction settles the command first, ours raises a `ConcurrentWrite`.
         """
-        inbox = self._unit.inbox
+        inbox = self._batch.inbox
         if inbox.get(command_id) is None:
             inbox.read([command_id])
         entry = inbox.get(command_id)
         if entry is None:
             raise NotFound("command", command_id)
         is_waiting = entry.status == RETRYING
-        stored = self._unit.waiting.find(command_id, entry.attempt) if is_waiting else None
+        stored = self._batch.waiting.find(command_id, entry.attempt) if is_waiting else None
         if stored is None:
             raise NotWaiting(f"The command {command_id} does not wait.")
         row, command = stored
@@ -87,7 +87,7 @@ class BuiltinHandlers:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
         is_task = isinstance(target.row.wait, TaskWait)
-        if is_task and self._unit.tasks.may_have_run(target.row.id):
+        if is_task and self._batch.tasks.may_have_run(target.row.id):
             reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"
@@ -137,5 +137,5 @@ class BuiltinHandlers:
         row = request.to_operation_row(
             component_name, message.user_id or "unknown", command.command_id, kinds
         )
-        replays.insert_replay_or_snapshot_row(self._unit.session, self._unit.now(), row)
+        replays.insert_replay_or_snapshot_row(self._batch.session, self._batch.now(), row)
         return outcome

@@ -15,11 +15,11 @@ from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
 from domain.ids import derive_command_id
 from domain.messages import Command, InternalCommand, RunSchedule, Task
 from domain.plain_errors import plain_error
+from persistence.batches.batch import Batch
 from persistence.inbox.encoding import Subject
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
@@ -335,7 +335,7 @@ def _storable_due_time(follow_up: FollowUp, now: datetime) -> datetime | None:
 
 
 def store_follow_ups(
-    unit: UnitOfWork,
+    batch: Batch,
     component: Component,
     follow_ups: Sequence[EncodedFollowUp],
     subject: Subject | None,
@@ -347,17 +347,17 @@ def store_follow_ups(
     ids_elsewhere = []
     for follow_up in follow_ups:
         stored = follow_up if follow_up.subject else follow_up._replace(subject=subject)
-        store_follow_up(unit, component, stored)
+        store_follow_up(batch, component, stored)
         if subject is None or stored.subject != subject:
             ids_elsewhere.append(follow_up.command_id)
     return ids_elsewhere
 
 
-def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFollowUp) -> None:
+def store_follow_up(batch: Batch, component: Component, follow_up: EncodedFollowUp) -> None:
     """Add a follow-up to the inbox, and as a row that waits for its date or for a task process."""
     attempt = FIRST_ATTEMPT.number
     type_ = follow_up.message.properties["type"]
-    unit.inbox.record(
+    batch.inbox.record(
         InboxEntry(
             follow_up.command_id,
             follow_up.digest,
@@ -370,9 +370,9 @@ def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFo
     )
     new = NewWaitingCommand(follow_up.message, follow_up.command_id, attempt)
     if isinstance(follow_up.command, Task):
-        unit.waiting.schedule_task(new, follow_up.due_at)
+        batch.waiting.schedule_task(new, follow_up.due_at)
     else:
-        unit.waiting.schedule(new, component.aggregate_uuid(follow_up.command), follow_up.due_at)
+        batch.waiting.schedule(new, component.aggregate_uuid(follow_up.command), follow_up.due_at)
 
 
 # Comparing a command with the one that was read back from its message

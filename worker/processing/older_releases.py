@@ -6,8 +6,8 @@ Their rows are converted by migrations, but no migration reaches a queue or can 
 from datetime import datetime
 from uuid import UUID
 
+from persistence.batches.batch import Batch
 from persistence.inbox.store import InboxEntry
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import claimed_attempt_number, encode_headers, without_origin
 from persistence.waiting.kinds import FromEvent, NewWaitingCommand, Reason
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
@@ -24,7 +24,7 @@ def is_legacy_retry_message(message: ReceivedMessage) -> bool:
 
 
 def restore_missing_waiting_command(
-    unit: UnitOfWork, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
+    batch: Batch, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
 ) -> bool:
     """Recreate a waiting command's missing row from a duplicate message; tell if it was missing.
 
@@ -32,7 +32,7 @@ def restore_missing_waiting_command(
     """
     if isinstance(item.message.origin, FromEvent):
         return False  # Those relays knew no events, and this copy may have another content.
-    if unit.waiting.find(entry.command_id, entry.attempt, lock=False) is not None:
+    if batch.waiting.find(entry.command_id, entry.attempt, lock=False) is not None:
         return False
     # The copy comes from a sender, who must not mark it as a follow-up or an event.
     headers = item.message.headers
@@ -42,7 +42,7 @@ def restore_missing_waiting_command(
         **encode_headers(attempt_number=entry.attempt)
     )
     new = NewWaitingCommand(command, entry.command_id, entry.attempt)
-    unit.waiting.append_at(new, list_key, now, Reason.ATTEMPT)
+    batch.waiting.append_at(new, list_key, now, Reason.ATTEMPT)
     return True
 
 

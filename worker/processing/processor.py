@@ -132,11 +132,11 @@ class Processor:
         mode = RecordOnly(decide, SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
         return self._run_transaction(batch, mode, Plan())
 
-    def is_stored(self, batch: MessageBatch) -> bool:
+    def is_stored(self, items: MessageBatch) -> bool:
         """Tell whether the inbox knows all commands of a batch."""
-        command_ids = {item.command_id for item in batch if item.command_id}
-        with self._component.unit_of_work() as unit:
-            return len(unit.inbox.stored_ids_among(command_ids)) == len(command_ids)
+        command_ids = {item.command_id for item in items if item.command_id}
+        with self._component.open_batch() as batch:
+            return len(batch.inbox.stored_ids_among(command_ids)) == len(command_ids)
 
     def lower_crash_counts(self) -> None:
         """Undo the precautionary increments of commands' crash counts that are still stored."""
@@ -144,9 +144,9 @@ class Processor:
 
     # The transaction
 
-    def _run_transaction(self, batch: MessageBatch, mode: Mode, plan: Plan) -> BatchResult:
-        with self._component.unit_of_work(self._heartbeat) as unit:
-            transaction = BatchTransaction(self._shared, unit, batch, mode, plan)
+    def _run_transaction(self, items: MessageBatch, mode: Mode, plan: Plan) -> BatchResult:
+        with self._component.open_batch(self._heartbeat) as batch:
+            transaction = BatchTransaction(self._shared, batch, items, mode, plan)
             transaction.lock()
             transaction.read()
             transaction.settle()

@@ -26,6 +26,7 @@ from persistence.aggregates.reference import (
     AGGREGATE_VERSION_HEADER,
     SERVICE_KEY_PROPERTY,
 )
+from persistence.batches.batch import Batch
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.store import DeadLetter, DeadLetterView
 from persistence.inbox import results
@@ -33,7 +34,6 @@ from persistence.inbox.encoding import NO_DETAILS, Details, Subject, subject_of_
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
@@ -67,10 +67,10 @@ class EncodedEvents(NamedTuple):
 
 
 class Recorder:
-    """Records a command as applied, rejected, failed, waiting or duplicate in a unit of work."""
+    """Records a command as applied, rejected, failed, waiting or duplicate in a batch."""
 
-    def __init__(self, unit: UnitOfWork, component: Component) -> None:
-        self._unit = unit
+    def __init__(self, batch: Batch, component: Component) -> None:
+        self._batch = batch
         self._component = component
         self._settings = component.settings
         self._service_commands = component.definition.service_commands
@@ -113,7 +113,7 @@ class Recorder:
         or may use.
         """
         stored = self._with_service_key(item, self._with_aggregate_key(item, dead_letter))
-        self._unit.dead_letters.add(stored)
+        self._batch.dead_letters.add(stored)
         event = CommandFailed(
             command_id=item.command_id,
             command_type=item.message.type or "",
@@ -121,7 +121,7 @@ class Recorder:
             reason=public_reason or dead_letter.reason,
         )
         outcome = self.encode_outcome(event, item.message)
-        entry = self._unit.inbox.get(item.command_id)
+        entry = self._batch.inbox.get(item.command_id)
         # The `command_id` of a command that is not allowed stays free.
         owns_id = (
             is_awaited_attempt(item, entry)
@@ -140,7 +140,7 @@ class Recorder:
         """Let the inbox await an attempt, and return the command that the caller must store."""
         self._record_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
         message = item.message.to_stored_command(**encode_headers(attempt=attempt))
-        addresses = self._unit.waiting.reply_addresses(item.row) if item.row else ()
+        addresses = self._batch.waiting.reply_addresses(item.row) if item.row else ()
         return NewWaitingCommand(
             message, item.command_id, attempt.number, error, reply_addresses=addresses
         )
@@ -152,8 +152,8 @@ class Recorder:
         if entry.status == results.RETRYING:
             if reply_to:
                 address = ReplyAddress(reply_to, message.correlation_id)
-                self._unit.waiting.add_reply_address(entry.command_id, entry.attempt, address)
-        elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
+                self._batch.waiting.add_reply_address(entry.command_id, entry.attempt, address)
+        elif reply_to and (outcome := self._batch.inbox.outcome(entry)):
             self._reply(item, outcome)
         return results.DUPLICATE
 
@@ -165,7 +165,7 @@ class Recorder:
         subject = item.command and subject_of_command(component, item.command)
         if subject:
             return subject
-        entry = self._unit.inbox.get(item.command_id)
+        entry = self._batch.inbox.get(item.command_id)
         if entry and entry.subject:
             return entry.subject
         aggregate = decoding.aggregate_of_message_type(component, item.message)
@@ -207,7 +207,7 @@ class Recorder:
         details: Details = NO_DETAILS,
     ) -> CommandResult:
         if not self.is_internal(item):
-            self._unit.outbox.add(outcome)
+            self._batch.outbox.add(outcome)
         self._reply(item, outcome)
         return self._record_inbox_entry(item, status, outcome, details)
 
@@ -223,9 +223,9 @@ class Recorder:
         """Record a command's status in the inbox, and delete its row among the waiting commands."""
         command_id = item.command_id
         assert command_id is not None
-        entry = self._unit.inbox.get(command_id)
+        entry = self._batch.inbox.get(command_id)
         if entry and entry.status == results.RETRYING:
-            self._unit.waiting.delete_rows_of_command(command_id)
+            self._batch.waiting.delete_rows_of_command(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
         subject = self.subject_of(item)
@@ -234,11 +234,11 @@ class Recorder:
         if outcome and not _changes_only(subject, outcome, details):
             events = outcome, *details.further_events, *details.private_events
             changed = map(subject_of_event, events)
-            self._unit.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
+            self._batch.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
         if type(item.command) in self._service_commands:
-            self._unit.inbox.order_by_time(command_id)
+            self._batch.inbox.order_by_time(command_id)
         type_ = item.message.type or ""
-        self._unit.inbox.record(
+        self._batch.inbox.record(
             InboxEntry(command_id, digest, status, number, outcome, type_, subject, details)
         )
         return status
@@ -271,7 +271,7 @@ class Recorder:
         for position, saved in enumerate(encoded.events):
             ordering_key = aggregate_uuid(saved.aggregate_type, saved.aggregate_id)
             for outgoing in encoded.messages[position]:
-                self._unit.outbox.add(outgoing, aggregate_id=ordering_key)
+                self._batch.outbox.add(outgoing, aggregate_id=ordering_key)
                 if outgoing is not encoded.outcome:
                     further.append(outgoing)
         return further
@@ -300,7 +300,7 @@ class Recorder:
         outcome = self.encode_outcome(event, message, version)
         if not isinstance(command, InternalCommand):
             # With the aggregate's id, it is published after the events of that version.
-            self._unit.outbox.add(outcome, aggregate_id=self._component.aggregate_uuid(command))
+            self._batch.outbox.add(outcome, aggregate_id=self._component.aggregate_uuid(command))
         return outcome
 
     def encode_aggregate_event(
@@ -375,13 +375,13 @@ class Recorder:
             return
         addresses = [ReplyAddress(item.message.reply_to, item.message.correlation_id)]
         if item.row:
-            addresses += self._unit.waiting.reply_addresses(item.row)
+            addresses += self._batch.waiting.reply_addresses(item.row)
         for reply_to, correlation_id in addresses:
             if reply_to and self._component.definition.reads_queue(self._settings, reply_to):
                 _warn_of_reply_to_own_queue(reply_to)
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)
-                self._unit.outbox.add(reply, reply_to=reply_to)
+                self._batch.outbox.add(reply, reply_to=reply_to)
 
 
 def last_error_of(letter: DeadLetter | DeadLetterView) -> str:

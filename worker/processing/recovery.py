@@ -4,7 +4,7 @@ A batch is one transaction, and none of the messages of a failed one is acknowle
 is safe even if only the answer to its commit was lost: the inbox then knows its commands.
 
 Only errors of the database come here. An exception in a handler fails one command, not the batch;
-`UnitOfWork.command` undoes it, or else `repetition.py` runs the batch again with savepoints. In
+`Segment.command` undoes it, or else `repetition.py` runs the batch again with savepoints. In
 that mode, a value that the database refuses also fails its command directly.
 
 | Error                                           | First time | Then, several | Then, alone |

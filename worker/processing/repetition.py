@@ -26,13 +26,13 @@ from functools import partial
 from itertools import takewhile
 from typing import TypeVar
 
+from persistence.batches.batch import Batch
 from persistence.batches.proof import context_variables
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.segment import Savepoints, Segment
 from persistence.batches.service_segment import ServiceSegment
 from persistence.engine import errors
 from persistence.engine.errors import StatementRefused, UnprovenCommand
-from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
 from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing.decoding import DecodedMessage, MessageBatch
@@ -154,9 +154,9 @@ class Segmenter:
     """Gives each command of a batch its segment, with its aggregates loaded.
 
     Args:
-        unit: The unit of work of the first segment, which has loaded the whole batch.
+        batch: The transaction, whose first segment has loaded the aggregates of all commands.
         dispatcher: The handlers.
-        batch: The commands.
+        items: The commands.
         plan: How this transaction runs them.
         planner: Knows and learns which types run alone.
         load: Loads the aggregates of some commands into the current segment.
@@ -164,39 +164,39 @@ class Segmenter:
 
     def __init__(
         self,
-        unit: UnitOfWork,
+        batch: Batch,
         dispatcher: Dispatcher,
-        batch: MessageBatch,
+        items: MessageBatch,
         plan: Plan,
         planner: Planner,
         load: Callable[[MessageBatch], object],
     ) -> None:
-        self._first_unit = unit
-        self._unit = unit
-        self._segment = batch_of(unit).segment
+        self._batch = batch
+        self._first_segment = batch.segment
         self._dispatcher = dispatcher
         self._service_commands = planner.service_commands
-        self._batch = batch
+        self._items = items
         self._runs_all_alone = plan.runs_all_alone
         self._planner = planner
         self._load = load
         self._start = 0  # the position of the segment's first command
-        self._loaded_until = len(batch)
-        self._load_size = len(batch)
+        self._loaded_until = len(items)
+        self._load_size = len(items)
         self._is_alone = False  # about the latest command
 
     def begin_command(self, position: int) -> None:
         """Write the segment and begin another, unless the command may join it."""
-        item = self._batch[position]
+        item = self._items[position]
+        segment = self._batch.segment
         follows_lone_command = self._is_alone
         self._is_alone = not self._may_share(item)
         if self._is_alone or follows_lone_command:
             self._begin_segment(position)
-        elif self._segment.has_stale and self._segment.is_stale_for(self._named_by(item)):
+        elif segment.has_stale and segment.is_stale_for(self._named_by(item)):
             # The next segment may be as short, and would have loaded more in vain.
             self._load_size = position - self._start
             self._begin_segment(position)
-        if self._unit is not self._first_unit:
+        if self._batch.segment is not self._first_segment:
             self._dispatcher.prepare(item.command)
         if position >= self._loaded_until:
             self._load_from(position)
@@ -208,8 +208,8 @@ class Segmenter:
             UnprovenCommand: It is too late for that.
             StatementRefused: The batch must be split until its refused command is alone.
         """
-        item = self._batch[position]
-        segment = self._segment
+        item = self._items[position]
+        segment = self._batch.segment
         if self._runs_all_alone and segment.has_written_rows_singly():
             # A trigger would notice that, and the refusal may be that of another command.
             raise StatementRefused("The database has refused a command of the batch.")
@@ -231,18 +231,17 @@ class Segmenter:
         return not self._planner.runs_alone(item)
 
     def _begin_segment(self, position: int) -> None:
-        is_service = type(self._batch[position].command) in self._service_commands
-        self._unit = begin_next_segment(self._unit, ServiceSegment if is_service else Segment)
-        self._segment = batch_of(self._unit).segment
-        self._dispatcher.begin_segment(self._unit)
+        is_service = type(self._items[position].command) in self._service_commands
+        self._batch.begin_next_segment(ServiceSegment if is_service else Segment)
+        self._dispatcher.begin_segment()
         self._start = position
         self._loaded_until = position
 
     def _load_from(self, position: int) -> None:
         """Load the aggregates of a command, and of those that will probably share its segment."""
-        items = [self._batch[position]]
+        items = [self._items[position]]
         if not self._is_alone:
             size = max(self._load_size, position - self._start)
-            items += takewhile(self._may_share, self._batch[position + 1 : position + size])
+            items += takewhile(self._may_share, self._items[position + 1 : position + size])
         self._load(items)
         self._loaded_until = position + len(items)

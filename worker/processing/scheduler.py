@@ -323,16 +323,16 @@ class SchedulePlanner:
 
     def _store_unknown_runs(self, runs: Sequence[RunSchedule]) -> None:
         """Store those runs that are neither in the inbox nor dead letters, in one transaction."""
-        with self._component.unit_of_work() as unit:
+        with self._component.open_batch() as batch:
             ids = [run.command_id for run in runs]
-            known_ids = unit.inbox.stored_ids_among(ids)
+            known_ids = batch.inbox.stored_ids_among(ids)
             # A run that was cancelled long before its time can outlast its entry in the inbox.
-            known_ids |= unit.dead_letters.run_ids_among(ids)
+            known_ids |= batch.dead_letters.run_ids_among(ids)
             new_runs = [run for run in runs if run.command_id not in known_ids]
             for run in new_runs:
-                store_follow_up(unit, self._component, encode_run(self._component, run))
+                store_follow_up(batch, self._component, encode_run(self._component, run))
             if new_runs:
-                unit.commit()
+                batch.commit()
 
 
 def encode_run(component: Component, run: RunSchedule) -> EncodedFollowUp:

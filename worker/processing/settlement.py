@@ -16,6 +16,7 @@ from domain.messages import Command, CommandAccepted, Event, RunSchedule
 from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
+from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.batches.service_segment import ServiceSegment
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
@@ -31,7 +32,6 @@ from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.outbox.publications import EncodedPublication
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,
@@ -151,7 +151,7 @@ class Settlement:
 
     def __init__(
         self,
-        unit: UnitOfWork,
+        batch: Batch,
         component: Component,
         dispatcher: Dispatcher,
         wait_lists: WaitLists,
@@ -160,7 +160,7 @@ class Settlement:
         observer: Observer | None = None,
         service_locks: ServiceLocks | None = None,
     ) -> None:
-        self._unit = unit
+        self._batch = batch
         self._component = component
         self._settings = component.settings
         self._dispatcher = dispatcher
@@ -173,7 +173,7 @@ class Settlement:
         self._private_kinds = component.definition.private_kinds
         self._hung_command_ids = activity.previously_hung_commands
         self._handler_timeouts = activity.handler_timeouts
-        self._recorder = Recorder(unit, component)
+        self._recorder = Recorder(batch, component)
         self._guard = ProjectCodeGuard()
         self._has_unchecked_follow_ups = False
         self.failure_log = log_lines.FailureLog(component)
@@ -192,7 +192,7 @@ class Settlement:
         """
         if item.row is not None and not is_awaited_attempt(item, entry):
             # A stray copy, which no other step deletes.
-            self._unit.waiting.delete_by_ids([item.row.id])
+            self._batch.waiting.delete_by_ids([item.row.id])
             item = item._replace(row=None)
         match decision:
             case Run():
@@ -236,7 +236,7 @@ class Settlement:
         running = running_command.set((item.command_id, item.message.type))
         try:
             if isinstance(command, BuiltinCommand):
-                builtin = BuiltinHandlers(self._unit, self._component, self._recorder)
+                builtin = BuiltinHandlers(self._batch, self._component, self._recorder)
                 outcome = builtin.handle(command, item.message)
             elif isinstance(command, RunSchedule):
                 outcome, details = self._run_schedule(command, item.message)
@@ -270,12 +270,12 @@ class Settlement:
         """
         if expected_version is not None:
             self._require_version(command, expected_version)
-        unit = self._unit
+        batch = self._batch
         # The command is undone if anything in the block raises, also the encoding of its events.
-        with unit.command(partial(self._context_of, item)), self._guard:
+        with batch.segment.command(partial(self._context_of, item)), self._guard:
             events = self._dispatcher.handle(command)  # The project's handler runs here.
             version = self._dispatcher.version(command)
-            saved = unit.saved_events()
+            saved = batch.segment.saved_events
             ownership.require_own_changes(self._component, saved)
             consequences = self._collect_consequences(command, item.message, saved)
             is_unchanged = type(events[0]) is CommandAccepted
@@ -283,7 +283,7 @@ class Settlement:
             if not is_unchanged:
                 return self._encode(command, item.message, events, saved, version, consequences)
             _require_nothing_saved(saved)
-            unit.discard_command()
+            batch.segment.discard_command()
         return _Handled(events, self._dispatcher.version(command), consequences)
 
     def _run_service(
@@ -294,7 +294,7 @@ class Settlement:
             raise VersionConflict(
                 "An application service has no versions. Leave out expected-version."
             )
-        segment = batch_of(self._unit).segment
+        segment = self._batch.segment
         assert isinstance(segment, ServiceSegment)
         assert self._service_locks is not None
         with (
@@ -342,18 +342,18 @@ class Settlement:
             further_events = self._recorder.record_events(handled.published)
         follow_ups, publications = handled.consequences
         for publication in publications:
-            batch_of(self._unit).publications.add(publication, self._now)
+            self._batch.publications.add(publication, self._now)
         details = NO_DETAILS
         if follow_ups or further_events or handled.private_events:
             subject = subject_of_command(self._component, command)
-            ids = store_follow_ups(self._unit, self._component, follow_ups, subject)
+            ids = store_follow_ups(self._batch, self._component, follow_ups, subject)
             details = Details(further_events, ids, private_events=handled.private_events)
         if self._observer:
             self._observer.applied(handled.events)
         return outcome, details
 
     def _note_mistakes(self, message: ReceivedMessage, *, is_unchanged: bool) -> None:
-        segment = batch_of(self._unit).segment
+        segment = self._batch.segment
         for stray in segment.stray_attributes():
             self.advices.append(mistakes.stray_attribute(stray))
         if is_unchanged and segment.has_command_written():
@@ -370,7 +370,7 @@ class Settlement:
         self, command: Command, message: ReceivedMessage, events: Sequence[SavedEvent]
     ) -> _Consequences:
         """Call the reactions to a command's events, and encode their results and its handler's."""
-        segment = batch_of(self._unit).segment
+        segment = self._batch.segment
         if not (self._reactions or segment.follow_ups or segment.publications):
             return _NO_CONSEQUENCES
         results = {reaction.name: reaction.answer(events) for reaction in self._reactions}
@@ -408,7 +408,7 @@ class Settlement:
         return build_context(self._settings, item.message, item.command_id, number)
 
     def _current_attempt(self, item: DecodedMessage) -> CommandAttempt:
-        return attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        return attempts.current_attempt(item.message, self._batch.inbox.get(item.command_id))
 
     def _run_schedule(
         self, run: RunSchedule, message: ReceivedMessage
@@ -429,7 +429,7 @@ class Settlement:
                 kept = ownership.keep_scheduled(self._component, returned, call_again=call)
                 follow_ups = self._encode_follow_ups(kept, run, message)
             self.left_to_other_shards[schedule.name] += len(returned) - len(kept)
-        follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject=None)
+        follow_up_ids = store_follow_ups(self._batch, self._component, follow_ups, subject=None)
         outcome = self._recorder.record_acceptance(run, message, version=None)
         return outcome, Details(follow_up_ids=follow_up_ids)
 
@@ -441,13 +441,13 @@ class Settlement:
         by_reaction: Mapping[str, Sequence[FollowUp]] | None = None,
     ) -> list[EncodedFollowUp]:
         """Encode the follow-ups of the current command; fail it if one has a known id."""
-        unit = self._unit
+        batch = self._batch
         encoder = FollowUpEncoder(self._component)
         follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
         ids = [follow_up.command_id for follow_up in follow_ups]
-        known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
-        if unit.savepoints is Savepoints.FULL:
-            known_ids |= unit.inbox.stored_ids_among(ids)
+        known_ids = {command_id for command_id in ids if batch.inbox.get(command_id)}
+        if batch.segment.savepoints is Savepoints.FULL:
+            known_ids |= batch.inbox.stored_ids_among(ids)
         else:
             self._has_unchecked_follow_ups = True
         if known_ids:
@@ -465,7 +465,7 @@ class Settlement:
             key = self._wait_lists.key_of(item)
             if (
                 older_releases.restore_missing_waiting_command(
-                    self._unit, item, entry, key, self._now
+                    self._batch, item, entry, key, self._now
                 )
                 and key
             ):
@@ -542,7 +542,7 @@ class Settlement:
         self.failure_log.add_error(item, error, attempt, is_last=is_last)
         if is_last:
             return self._fail_last_attempt(item, attempt, error)
-        due_at = self._unit.now() + attempts.retry_delay(
+        due_at = self._batch.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
         summary = failure_texts.error_summary_without_message(error)
@@ -556,7 +556,9 @@ class Settlement:
         if self._settings.ordered_retries:
             self._wait_lists.put_first(item, new, due_at, Reason.ATTEMPT)
         else:
-            self._unit.waiting.append_at(new, self._wait_lists.key_of(item), due_at, Reason.ATTEMPT)
+            self._batch.waiting.append_at(
+                new, self._wait_lists.key_of(item), due_at, Reason.ATTEMPT
+            )
         return results.RETRYING
 
     def _fail_last_attempt(
@@ -597,8 +599,8 @@ class Settlement:
         assert key is not None
         assert self._service_locks is not None
         delay = self._service_locks.note_wait(item, key, lock)
-        wait = Wait(Reason.LOCK, self._unit.now() + delay, logged_error=str(lock))
-        return self._wait(item, self._unit.inbox.get(item.command_id), wait)
+        wait = Wait(Reason.LOCK, self._batch.now() + delay, logged_error=str(lock))
+        return self._wait(item, self._batch.inbox.get(item.command_id), wait)
 
     def _store_new_row(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> None:
         attempt = attempts.uncounted_attempt(item.message, entry)
@@ -609,9 +611,9 @@ class Settlement:
         if wait.due_at is None:
             self._wait_lists.append(item, new)
         elif wait.reason == Reason.DATE:
-            self._unit.waiting.schedule(new, self._wait_lists.key_of(item), wait.due_at)
+            self._batch.waiting.schedule(new, self._wait_lists.key_of(item), wait.due_at)
         elif wait.reason == Reason.TASK:
-            self._unit.waiting.schedule_task(new, wait.due_at)
+            self._batch.waiting.schedule_task(new, wait.due_at)
         else:
             self._wait_lists.put_first(item, new, wait.due_at, wait.reason)
         self._log_wait(item, attempt.number, wait)
@@ -631,7 +633,7 @@ class Settlement:
         self.kept_row_ids.add(row.id)
         is_new_error = wait.logged_error and (wait.reason, wait.error) != (row.reason, row.error)
         if row.crash_count or (in_list.due_at, row.reason) != (wait.due_at, wait.reason):
-            self._unit.waiting.postpone(row, wait.due_at, wait.reason, wait.error)
+            self._batch.waiting.postpone(row, wait.due_at, wait.reason, wait.error)
         if is_new_error:
             self._log_wait(item, row.attempt or 1, wait)
         if wait.reason != Reason.TURN:

@@ -11,11 +11,11 @@ from logging import DEBUG
 from time import monotonic
 from uuid import UUID
 
+from persistence.batches.batch import Batch
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.batches.service_segment import ServiceSegment
 from persistence.inbox.results import RETRYING, CommandResult
-from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId
@@ -146,12 +146,12 @@ class Shared:
 
 
 class BatchTransaction:
-    """One batch in one unit of work. Call each of its five steps once, in their order.
+    """One batch in one batch. Call each of its five steps once, in their order.
 
     Args:
         shared: What outlives the transaction.
-        unit: The unit of work, in which nothing has been done yet.
-        batch: The commands.
+        batch: The unit of work, in which nothing has been done yet.
+        items: The commands.
         mode: What is done with them.
         plan: Which shortcuts their handlers take.
     """
@@ -164,16 +164,16 @@ class BatchTransaction:
     _settlement: Settlement
 
     def __init__(
-        self, shared: Shared, unit: UnitOfWork, batch: MessageBatch, mode: Mode, plan: Plan
+        self, shared: Shared, batch: Batch, items: MessageBatch, mode: Mode, plan: Plan
     ) -> None:
         self._shared = shared
         self._component = shared.component
-        self._unit = unit
+        self._batch = batch
         self._mode = mode
         self._plan = plan
         self._observer = mode.observer if isinstance(mode, RunHandlers) else None
-        self._has_several = len(batch) > 1
-        self._batch = batch  # Commands leave it if their rows cannot be locked.
+        self._has_several = len(items) > 1
+        self._items = items  # Commands leave it if their rows cannot be locked.
         self._locked_by_others: Set[AggregateKindAndId] = frozenset()
         self._skipped_rows: MessageBatch = ()
         self._blocked_duplicates: MessageBatch = ()
@@ -185,33 +185,33 @@ class BatchTransaction:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
         match self._mode:
             case RunHandlers(lock_policy=policy):
-                self._unit.savepoints = self._plan.savepoints
+                self._batch.segment.savepoints = self._plan.savepoints
                 self._wait_if_busy(policy)  # first, since the project's factories may take locks
                 self._prepare_services(policy)
                 self._create_handlers()
                 if policy.timeout:
-                    self._unit.set_lock_timeout(policy.timeout)
-                self._locked_by_others = self._lock_aggregates(self._batch, policy)
+                    self._batch.transaction.set_lock_timeout(policy.timeout)
+                self._locked_by_others = self._lock_aggregates(self._items, policy)
             case RecordOnly(lock_timeout=timeout):
                 if timeout:
-                    self._unit.set_lock_timeout(timeout)
+                    self._batch.transaction.set_lock_timeout(timeout)
                 self._create_handlers()  # They tell the versions of rejected commands.
         self._locked_at = monotonic()
-        batch, self._skipped_rows = _lock_waiting_rows(self._unit, self._batch)
-        self._batch = _lock_incoming_rows(self._unit, batch)
+        items, self._skipped_rows = _lock_waiting_rows(self._batch, self._items)
+        self._items = _lock_incoming_rows(self._batch, items)
 
     def read(self) -> None:
         """Read the inbox and the wait lists, which now show what the locks' holders committed."""
-        now = self._unit.fix_batch_time()
+        now = self._batch.fix_time()
         self._wait_lists = self._read_inbox_and_wait_lists(now)
-        self._batch, self._blocked_duplicates = _lock_rows_of_duplicates(self._unit, self._batch)
+        self._items, self._blocked_duplicates = _lock_rows_of_duplicates(self._batch, self._items)
         self._context = _build_context(self._component, now)
 
     def settle(self) -> None:
         """Decide about each command and carry that out, as far as the batch's limits allow."""
         activity = self._shared.activity
         self._settlement = Settlement(
-            self._unit,
+            self._batch,
             self._component,
             self._dispatcher,
             self._wait_lists,
@@ -222,7 +222,7 @@ class BatchTransaction:
         )
         segmenter = self._divide()
         is_logged = self._observer is None and log.is_enabled_for(DEBUG)
-        with showing_commands(self._component, activity, self._batch):
+        with showing_commands(self._component, activity, self._items):
             for position, item in enumerate(self._within_limits()):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
@@ -240,9 +240,9 @@ class BatchTransaction:
 
     def write(self) -> None:
         """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
-        self._unit.incoming.delete(item.incoming.id for item, _ in self._settled if item.incoming)
+        self._batch.incoming.delete(item.incoming.id for item, _ in self._settled if item.incoming)
         with self._settlement.checking_follow_up_ids():
-            self._unit.write()
+            self._batch.write()
         if self._settlement.met_lock:
             self._shared.activity.note_lock_wait(self._locked_at)
 
@@ -250,17 +250,17 @@ class BatchTransaction:
         """Commit, unless this is a dry run, and return what has become of the commands."""
         if not isinstance(self._mode, DryRun):
             started_at = monotonic()
-            self._unit.commit()
+            self._batch.commit()
             self._waited_seconds += min(monotonic() - started_at, MAX_COMMIT_QUEUE_SECONDS)
             self._note_commit()
             self._report_commit()
         return BatchResult(
             self._settled,
-            unfinished=self._batch[len(self._settled) :],
+            unfinished=self._items[len(self._settled) :],
             skipped_rows=self._skipped_rows,
             blocked_duplicates=self._blocked_duplicates,
             joined_ready_lists=self._wait_lists.joined_ready_lists,
-            next_due_at=self._unit.waiting.next_due_at,
+            next_due_at=self._batch.waiting.next_due_at,
             met_long_lock=self._settlement.met_long_lock,
             left_to_other_shards=self._settlement.left_to_other_shards,
             waited_seconds=self._waited_seconds,
@@ -271,7 +271,7 @@ class BatchTransaction:
     def _wait_if_busy(self, policy: LockPolicy) -> None:
         if policy.busy_row:
             started_at = monotonic()
-            wait_for_busy_row(self._component, self._unit, policy.busy_row, self._batch[0].command)
+            wait_for_busy_row(self._component, self._batch, policy.busy_row, self._items[0].command)
             self._waited_seconds += monotonic() - started_at
 
     def _prepare_services(self, policy: LockPolicy) -> None:
@@ -279,20 +279,20 @@ class BatchTransaction:
         if not service_commands:
             return
         locked_commands = self._shared.locked_commands
-        self._service_locks = ServiceLocks(self._component, self._unit, policy, locked_commands)
+        self._service_locks = ServiceLocks(self._component, self._batch, policy, locked_commands)
         # One command has no `Segmenter`, so that no factory is called twice for it.
-        if len(self._batch) == 1 and type(self._batch[0].command) in service_commands:
-            self._unit = begin_next_segment(self._unit, ServiceSegment)
+        if len(self._items) == 1 and type(self._items[0].command) in service_commands:
+            self._batch.begin_next_segment(ServiceSegment)
 
     def _create_handlers(self) -> None:
-        self._dispatcher = self._component.handlers(self._unit, self._shared.heartbeat)
+        self._dispatcher = self._component.handlers(self._batch, self._shared.heartbeat)
 
-    def _lock_aggregates(self, batch: MessageBatch, policy: LockPolicy) -> set[AggregateKindAndId]:
+    def _lock_aggregates(self, items: MessageBatch, policy: LockPolicy) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         max_attempts = self._component.settings.max_attempts
         commands = [
             item.command
-            for item in batch
+            for item in items
             # Loading its aggregate may be what has crashed the processes.
             if item.command and not decisions.has_crashed_too_often(item, max_attempts)
         ]
@@ -302,18 +302,18 @@ class BatchTransaction:
 
     def _read_inbox_and_wait_lists(self, now: datetime) -> WaitLists:
         """Read the batch's inbox entries, and return the wait lists of its aggregates."""
-        unit = self._unit
-        command_ids = {item.command_id for item in self._batch if item.command_id}
-        keys = {key for item in self._batch if (key := wait_list_key(self._component, item))}
-        row_ids = [item.row.id for item in self._batch if item.row]
-        # One round trip finds the lists that have other rows, and loads `unit.inbox`.
-        keys_with_list = unit.waiting.find_lists_and_read_inbox(
-            keys, now, unit.inbox, command_ids, ignored_row_ids=row_ids
+        batch = self._batch
+        command_ids = {item.command_id for item in self._items if item.command_id}
+        keys = {key for item in self._items if (key := wait_list_key(self._component, item))}
+        row_ids = [item.row.id for item in self._items if item.row]
+        # One round trip finds the lists that have other rows, and loads `batch.inbox`.
+        keys_with_list = batch.waiting.find_lists_and_read_inbox(
+            keys, now, batch.inbox, command_ids, ignored_row_ids=row_ids
         )
-        heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
+        heads = batch.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         locked_commands = self._shared.locked_commands
         return WaitLists(
-            self._component, unit.waiting, heads, self._locked_by_others, locked_commands, now
+            self._component, batch.waiting, heads, self._locked_by_others, locked_commands, now
         )
 
     # Parts of `settle`
@@ -324,18 +324,18 @@ class BatchTransaction:
         if not (isinstance(mode, RunHandlers) and self._has_several):
             return None
         if self._plan.savepoints is not Savepoints.FULL:
-            batch_of(self._unit).require_proofs(self._shared.catalogue)
-        batch_of(self._unit).segment.note_locks()
+            self._batch.require_proofs(self._shared.catalogue)
+        self._batch.segment.note_locks()
         load = partial(self._lock_aggregates, policy=mode.lock_policy)
         planner = self._shared.planner
-        return Segmenter(self._unit, self._dispatcher, self._batch, self._plan, planner, load)
+        return Segmenter(self._batch, self._dispatcher, self._items, self._plan, planner, load)
 
     def _within_limits(self) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
         shared = self._shared
         errors = self._settlement.failure_log.errors
         deadline = monotonic() + shared.max_seconds
-        for item in self._batch:
+        for item in self._items:
             shared.heartbeat()
             shared.activity.begin_command(item.command_id)
             yield item
@@ -352,7 +352,7 @@ class BatchTransaction:
         return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
     def _settle_command(self, item: DecodedMessage) -> CommandResult:
-        inbox = self._unit.inbox
+        inbox = self._batch.inbox
         entry = inbox.get(item.command_id)
         if entry and replaces_failed_event(item, entry, inbox, self._component.codec):
             inbox.discard(entry.command_id)
@@ -368,7 +368,9 @@ class BatchTransaction:
         skipped = self._wait_lists.watched
         if skipped and isinstance(self._mode, RunHandlers):
             kinds = self._mode.lock_policy.locked_kinds
-            watch_holders(self._component, self._unit, skipped, kinds, self._shared.locked_commands)
+            watch_holders(
+                self._component, self._batch, skipped, kinds, self._shared.locked_commands
+            )
 
     # Parts of `commit`
 
@@ -380,7 +382,9 @@ class BatchTransaction:
                 shared.locked_commands.forget(item.command_id)
         row_ids = {item.row.id for item, _ in self._settled if item.row}
         shared.activity.crash_counts.forget(row_ids - self._settlement.kept_row_ids)
-        needed_light = self._unit.needed_savepoints and self._unit.savepoints is Savepoints.LIGHT
+        needed_light = (
+            self._batch.needed_savepoints and self._batch.segment.savepoints is Savepoints.LIGHT
+        )
         shared.planner.note_commit(len(self._settled), needed_savepoints=needed_light)
 
     def _report_commit(self) -> None:
@@ -390,63 +394,63 @@ class BatchTransaction:
         self._shared.mistakes.report(self._settlement.advices)
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
-        for lost in self._unit.lost_parts():
+        for lost in self._batch.lost_parts:
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
 
 
-def _lock_waiting_rows(unit: UnitOfWork, batch: MessageBatch) -> tuple[MessageBatch, MessageBatch]:
+def _lock_waiting_rows(batch: Batch, items: MessageBatch) -> tuple[MessageBatch, MessageBatch]:
     """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
 
     A command is in neither if it has been moved, cancelled or settled since its row was read.
     """
-    row_ids = [item.row.id for item in batch if item.row]
+    row_ids = [item.row.id for item in items if item.row]
     if not row_ids:
-        return batch, ()
-    locks = unit.waiting.lock(row_ids)
+        return items, ()
+    locks = batch.waiting.lock(row_ids)
 
     def is_locked_as_read(row: WaitingCommand) -> bool:
         return row.id in locks.locked and not row.was_moved(locks.locked[row.id])
 
-    to_settle = [item for item in batch if item.row is None or is_locked_as_read(item.row)]
-    skipped = [item for item in batch if item.row and item.row.id in locks.held_by_others]
+    to_settle = [item for item in items if item.row is None or is_locked_as_read(item.row)]
+    skipped = [item for item in items if item.row and item.row.id in locks.held_by_others]
     return to_settle, skipped
 
 
-def _lock_incoming_rows(unit: UnitOfWork, batch: MessageBatch) -> MessageBatch:
+def _lock_incoming_rows(batch: Batch, items: MessageBatch) -> MessageBatch:
     """Lock the rows of incoming commands, and have those ignored whose rows are gone.
 
     Such a command was erased, or was settled by a transaction whose commit seemed to fail.
     """
-    row_ids = [item.incoming.id for item in batch if item.incoming]
+    row_ids = [item.incoming.id for item in items if item.incoming]
     if not row_ids:
-        return batch
-    gone_ids = set(row_ids) - unit.incoming.lock(row_ids)
+        return items
+    gone_ids = set(row_ids) - batch.incoming.lock(row_ids)
     return [
         item._replace(command=None, error=None)
         if item.incoming and item.incoming.id in gone_ids
         else item
-        for item in batch
+        for item in items
     ]
 
 
 def _lock_rows_of_duplicates(
-    unit: UnitOfWork, batch: MessageBatch
+    batch: Batch, items: MessageBatch
 ) -> tuple[MessageBatch, MessageBatch]:
     """Lock the rows in which duplicates of waiting commands will store their `reply_to`.
 
     Return the commands to settle, and the duplicates whose rows others have locked.
     """
-    asking = (item for item in batch if item.message.reply_to and item.row is None)
-    entries = (unit.inbox.get(item.command_id) for item in asking)
+    asking = (item for item in items if item.message.reply_to and item.row is None)
+    entries = (batch.inbox.get(item.command_id) for item in asking)
     command_ids = {entry.command_id for entry in entries if entry and entry.status == RETRYING}
-    held_ids = unit.waiting.lock_commands(command_ids) if command_ids else None
+    held_ids = batch.waiting.lock_commands(command_ids) if command_ids else None
     if not held_ids:
-        return batch, ()
+        return items, ()
 
     def is_blocked(item: DecodedMessage) -> bool:
         return item.command_id in held_ids and item.incoming is None
 
-    return list(filterfalse(is_blocked, batch)), list(filter(is_blocked, batch))
+    return list(filterfalse(is_blocked, items)), list(filter(is_blocked, items))
 
 
 def _build_context(component: Component, now: datetime) -> BatchContext:

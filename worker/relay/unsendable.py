@@ -7,6 +7,7 @@ from uuid import UUID
 
 from domain.publication import checked_name
 from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE_HEADER
+from persistence.batches.batch import Batch
 from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_UNSENDABLE,
     PUBLICATION_PROPERTY,
@@ -16,7 +17,6 @@ from persistence.dead_letters.store import (
 from persistence.outbox.publications import EncodedPublication, PublicationRow
 from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage, StoredCommand
-from persistence.unit_of_work import UnitOfWork, batch_of
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import CAUSATION_HEADER, to_storable_text
 from worker.component import Component
@@ -46,11 +46,11 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
         command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
         type=row.message.type,
     )
-    with component.unit_of_work() as unit:
-        if not unit.outbox.delete_by_ids([row.id]):
+    with component.open_batch() as batch:
+        if not batch.outbox.delete_by_ids([row.id]):
             return False
-        unit.dead_letters.add(dead_letter)
-        unit.commit()
+        batch.dead_letters.add(dead_letter)
+        batch.commit()
     log_event = f"this {kind} cannot be sent and is set aside"
     short_reason = reason.partition(":")[0]  # The rest may contain a sender's data.
     log.error(**outgoing_message_log_line(component, row, log_event, reason=short_reason))
@@ -58,12 +58,12 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
 
 
 def return_dead_letter_to_outbox(
-    unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]
+    batch: Batch, type: str, body: bytes, properties: dict[str, Any]
 ) -> None:
     """Put an event or reply that became an unsendable dead letter back into the outbox."""
     message = OutgoingMessage.from_stored({**properties, "type": type, "body": body.decode()})
     aggregate_id = uuid_or_none(properties["aggregate_id"])
-    unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
+    batch.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 
 
 def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
@@ -85,11 +85,11 @@ def set_publications_aside(
     component: Component, rows: Sequence[PublicationRow], reason: str
 ) -> int:
     """Replace publications by dead letters, and return how many of them were still there."""
-    with component.unit_of_work() as unit:
-        removed = batch_of(unit).publications.remove(rows)
+    with component.open_batch() as batch:
+        removed = batch.publications.remove(rows)
         for row in removed:
-            unit.dead_letters.add(_to_dead_letter(row.publication, reason))
-        unit.commit()
+            batch.dead_letters.add(_to_dead_letter(row.publication, reason))
+        batch.commit()
     return len(removed)
 
 

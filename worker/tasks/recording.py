@@ -7,12 +7,12 @@ from typing import NamedTuple
 from uuid import UUID
 
 from domain.messages import CommandAccepted, CommandID
+from persistence.batches.batch import Batch
 from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD, DeadLetter
 from persistence.inbox import results
 from persistence.inbox.encoding import Details, Subject
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
@@ -61,19 +61,19 @@ def record_attempts(component: Component, attempts: Sequence[FinishedAttempt]) -
         PersistenceError: Nothing was committed, or that is unknown. The call can be repeated.
     """
     recorded = RecordedAttempts([], [])
-    with component.unit_of_work() as unit:
+    with component.open_batch() as batch:
         task_ids = {attempt.task.command_id for attempt in attempts}
-        locked, held_by_others = unit.tasks.lock(task_ids)
+        locked, held_by_others = batch.tasks.lock(task_ids)
         # Read after the locks, to see what their previous holders have committed.
-        unit.inbox.read([*task_ids, *_follow_up_ids(attempts)])
-        recorder = _AttemptRecorder(unit, component, locked)
+        batch.inbox.read([*task_ids, *_follow_up_ids(attempts)])
+        recorder = _AttemptRecorder(batch, component, locked)
         for attempt in attempts:
             if attempt.task.command_id in held_by_others:
                 recorded.postponed.append(attempt)
             else:
                 checked = recorder.refuse_known_follow_ups(attempt)
                 recorded.settled.append((checked, recorder.record(checked)))
-        unit.commit()
+        batch.commit()
     return recorded
 
 
@@ -83,15 +83,15 @@ def _follow_up_ids(attempts: Sequence[FinishedAttempt]) -> list[UUID]:
 
 
 class _AttemptRecorder:
-    """Records attempts in a unit of work that has locked the rows of their tasks."""
+    """Records attempts in a batch that has locked the rows of their tasks."""
 
     def __init__(
-        self, unit: UnitOfWork, component: Component, locked: dict[UUID, WaitingCommand]
+        self, batch: Batch, component: Component, locked: dict[UUID, WaitingCommand]
     ) -> None:
-        self._unit = unit
+        self._batch = batch
         self._component = component
         self._locked = locked
-        self._commands = Recorder(unit, component)
+        self._commands = Recorder(batch, component)
 
     def record(self, attempt: FinishedAttempt) -> CommandResult:
         """Record one attempt, and return the state of its task afterwards.
@@ -101,12 +101,12 @@ class _AttemptRecorder:
         """
         task = attempt.task
         locked = self._locked.get(task.command_id)
-        entry = self._unit.inbox.get(task.command_id)
+        entry = self._batch.inbox.get(task.command_id)
         if locked is None:
             return results.DUPLICATE
         if entry and entry.status != results.RETRYING:
             # A row that has outlived its task would be claimed again after each lease.
-            self._unit.waiting.delete_rows_of_command(task.command_id)
+            self._batch.waiting.delete_rows_of_command(task.command_id)
             return results.DUPLICATE
         message = message_from_stored_command(task.message)
         digest = entry.digest if entry else ""
@@ -124,7 +124,7 @@ class _AttemptRecorder:
         result: Deferred | AttemptFailed | FailedForGood,
     ) -> CommandResult:
         locked = self._locked[task.command_id]
-        entry = self._unit.inbox.get(task.command_id)
+        entry = self._batch.inbox.get(task.command_id)
         wait = locked.wait
         if not isinstance(wait, TaskWait) or wait.lease_id != task.lease_id:
             return results.DUPLICATE
@@ -140,12 +140,12 @@ class _AttemptRecorder:
 
     def refuse_known_follow_ups(self, attempt: FinishedAttempt) -> FinishedAttempt:
         """Turn a success into a failure if the task waits and a follow-up's id is taken."""
-        entry = self._unit.inbox.get(attempt.task.command_id)
+        entry = self._batch.inbox.get(attempt.task.command_id)
         has_ended = entry is not None and entry.status != results.RETRYING
         if has_ended or not isinstance(attempt.result, Succeeded):
             return attempt
         for follow_up in attempt.result.follow_ups:
-            if self._unit.inbox.get(follow_up.command_id):
+            if self._batch.inbox.get(follow_up.command_id):
                 error = InvalidFollowUp(
                     f"The inbox already has the follow-up {follow_up.command_id}."
                 )
@@ -154,22 +154,22 @@ class _AttemptRecorder:
 
     def _record_success(self, item: DecodedMessage, success: Succeeded) -> CommandResult:
         assert item.command_id is not None
-        now = self._unit.now()
+        now = self._batch.now()
         # The result may have waited in memory. The consumer looks only for recent due times.
         follow_ups = [each._replace(due_at=max(each.due_at, now)) for each in success.follow_ups]
         subject = self._commands.subject_of(item)
-        follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject)
+        follow_up_ids = store_follow_ups(self._batch, self._component, follow_ups, subject)
         event = CommandAccepted(command_id=item.command_id, command_type=item.message.type or "")
         outcome = self._commands.encode_outcome(event, item.message)
-        self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
+        self._batch.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_applied(item, outcome, Details(follow_up_ids=follow_up_ids))
 
     def _retry_or_give_up(
         self, item: DecodedMessage, wait: TaskWait, failure: AttemptFailed
     ) -> CommandResult:
-        attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        attempt = current_attempt(item.message, self._batch.inbox.get(item.command_id))
         decision = decide_after_failed_attempt(
-            self._unit.now(),
+            self._batch.now(),
             self._time_left(item, wait),
             attempt.counted_attempts,
             self._component.settings.retry_delays,
@@ -187,8 +187,8 @@ class _AttemptRecorder:
         may_be_last = item.message.retry_headers.last_attempt is not LastAttempt.NO
         if may_be_last and time_left <= timedelta(0):
             return self._give_up(item, AttemptFailed.from_error(RetryLater(deferred.after)))
-        attempt = uncounted_attempt(item.message, self._unit.inbox.get(item.command_id))
-        retry = decide_after_deferral(self._unit.now(), time_left, deferred.after)
+        attempt = uncounted_attempt(item.message, self._batch.inbox.get(item.command_id))
+        retry = decide_after_deferral(self._batch.now(), time_left, deferred.after)
         self._schedule(item, attempt, retry, error=None)
         return results.DEFERRED
 
@@ -197,9 +197,9 @@ class _AttemptRecorder:
         if item.message.retry_headers.last_attempt is LastAttempt.YES:
             return timedelta(0)
         task_type = item.message.type or ""
-        now = self._unit.now()
+        now = self._batch.now()
         began_at = wait.began_at or now
-        used = now - began_at - paused_time(self._unit.tasks.pauses(task_type), began_at, now)
+        used = now - began_at - paused_time(self._batch.tasks.pauses(task_type), began_at, now)
         return self._component.handler_by_task_type[task_type].retry_for - used
 
     def _schedule(
@@ -214,13 +214,13 @@ class _AttemptRecorder:
         if error is None and locked.error:
             headers |= encode_headers(earlier_error=locked.error)
         message = item.message.to_stored_command(**headers)
-        self._unit.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
+        self._batch.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
         self._locked[item.command_id] = locked._replace(attempt=number)
 
     def _await_attempt(self, task: DecodedMessage, number: int, subject: Subject | None) -> None:
         assert task.command_id is not None
         entry = InboxEntry(task.command_id, task.digest, results.RETRYING, number)
-        self._unit.inbox.record(entry._replace(type=task.message.type or "", subject=subject))
+        self._batch.inbox.record(entry._replace(type=task.message.type or "", subject=subject))
 
     def _give_up(self, item: DecodedMessage, last: AttemptFailed) -> CommandResult:
         reason = with_unknown_result_notice(last.reason)
@@ -229,7 +229,7 @@ class _AttemptRecorder:
 
     def _record_dead_letter(self, item: DecodedMessage, failure: FailedForGood) -> CommandResult:
         assert item.command_id is not None
-        attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        attempt = current_attempt(item.message, self._batch.inbox.get(item.command_id))
         # A result for another shard proves that the work was done, so nothing is given up.
         may_give_up = failure.is_readable and failure.kind != DEAD_LETTER_KIND_WRONG_SHARD
         is_given_up = may_give_up and self._store_give_up_task(item, failure.reason)
@@ -243,7 +243,7 @@ class _AttemptRecorder:
             traceback=failure.traceback,
             attempts=attempt.history,
         )
-        self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
+        self._batch.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_failed(item, dead_letter)
 
     def _store_give_up_task(self, item: DecodedMessage, reason: str) -> bool:
@@ -253,10 +253,10 @@ class _AttemptRecorder:
         if task is None:
             return False
         task_id = give_up_task_id(item.command_id)
-        if not self._unit.inbox.stored_ids_among([task_id]):  # An export may have been edited.
+        if not self._batch.inbox.stored_ids_among([task_id]):  # An export may have been edited.
             message = task.message.to_stored_command()
             stored = task._replace(command_id=CommandID(task_id))
             self._await_attempt(stored, 1, self._commands.subject_of(item))
             new = NewWaitingCommand(message, task_id, attempt=1)
-            self._unit.waiting.schedule_task(new, self._unit.now())
+            self._batch.waiting.schedule_task(new, self._batch.now())
         return True

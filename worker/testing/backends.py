@@ -16,6 +16,7 @@ import pytest
 
 from domain import Repository, Views
 from persistence.application import MetaData
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.sessions import PostgresConnection, SQLiteConnection
 from persistence.mapping import Mapping
@@ -99,13 +100,8 @@ def _url_of(database: Database) -> str:
 
 
 class Backend:
-    """The database of one scenario.
+    """The database of one scenario."""
 
-    Attributes:
-        unit_of_work: The current transaction, or the last one.
-    """
-
-    unit_of_work: UnitOfWork
     _database: Database
     _reader: Database
 
@@ -131,12 +127,11 @@ class Backend:
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
         """Provide a repository, and commit its changes unless the block raises."""
         self.prepare([kind])
-        with UnitOfWork(self.database, TEST_COMPONENT_NAME) as unit:
-            self.unit_of_work = unit
-            repository = kind.repository(unit)
-            with unit.command():
+        with Batch(self.database, TEST_COMPONENT_NAME) as batch:
+            repository = kind.repository(UnitOfWork(batch))
+            with batch.segment.command():
                 yield repository
-            unit.commit()
+            batch.commit()
 
 
 class SQLBackend(Backend):

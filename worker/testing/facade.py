@@ -13,6 +13,7 @@ from domain.exceptions import DomainError
 from domain.ids import AggregateIdType
 from domain.introspection.annotations import signature
 from domain.messages import Command, CommandAccepted, Event, Task
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.inbox.results import DUPLICATE, IGNORED, RETRYING
 from persistence.unit_of_work import UnitOfWork
@@ -226,7 +227,7 @@ class Facade:
         self.backend.prepare(self._definition.aggregates)
         return _ScenarioComponent(self._definition, self.backend.database, self._create_handlers)
 
-    def _create_handlers(self, unit: UnitOfWork) -> Dispatcher:
+    def _create_handlers(self, batch: Batch) -> Dispatcher:
         """Create the handlers for one transaction, with the test's dependencies and listeners."""
         component = self.timeline.component
         entries = component.entries
@@ -236,15 +237,14 @@ class Facade:
         entry_by_command = component.aggregate_by_command
         try:
             dispatcher = Dispatcher(
-                entries, entry_by_command, settings, unit, noop_heartbeat, self._replacements
+                entries, entry_by_command, settings, batch, noop_heartbeat, self._replacements
             )
         except TypeError:
-            self._check_dependencies(unit, settings)  # The start has a clearer error.
+            self._check_dependencies(UnitOfWork(batch), settings)  # The start has a clearer error.
             raise
-        self.backend.unit_of_work = unit
         if self._kind:
             entries = entries[:1]
-            self.repository = self._kind.repository(unit)
+            self.repository = self._kind.repository(UnitOfWork(batch))
         for entry in entries:
             handler = dispatcher.handler_of(entry)
             if not isinstance(handler, ServiceHandler):
@@ -293,14 +293,12 @@ class _ScenarioComponent(Component):
         self,
         definition: ComponentDefinition,
         database: Database,
-        create_handlers: Callable[[UnitOfWork], Dispatcher],
+        create_handlers: Callable[[Batch], Dispatcher],
     ) -> None:
         settings = replace(read_test_settings(database), allowed_senders={})
         super().__init__(settings, definition, _codec_of(definition))
         self.database = database
         self._create_handlers = create_handlers
 
-    def handlers(
-        self, unit_of_work: UnitOfWork, heartbeat: Heartbeat = noop_heartbeat
-    ) -> Dispatcher:
-        return self._create_handlers(unit_of_work)
+    def handlers(self, batch: Batch, heartbeat: Heartbeat = noop_heartbeat) -> Dispatcher:
+        return self._create_handlers(batch)

@@ -163,8 +163,8 @@ class Timeline:
 
     def find_waiting(self, command_id: UUID) -> DecodedMessage | None:
         """Return the command with this id, if it waits for its first attempt."""
-        with self.component.unit_of_work() as unit:
-            stored = unit.waiting.find(command_id, FIRST_ATTEMPT.number, lock=False)
+        with self.component.open_batch() as batch:
+            stored = batch.waiting.find(command_id, FIRST_ATTEMPT.number, lock=False)
         return self.decoder.finish_decoding(undecoded_row(*stored)) if stored else None
 
     def advance(self, by: timedelta, apply_command: ApplyCommand, apply_run: ApplyRun) -> None:

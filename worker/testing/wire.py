@@ -251,9 +251,9 @@ class Wire(TimedScenario):
         """Store a run as due now, and apply it alone: other due commands keep waiting."""
         component = self.component
         encoded = encode_run(component, run)._replace(due_at=self.now)
-        with component.unit_of_work() as unit:
-            store_follow_up(unit, component, encoded)
-            unit.commit()
+        with component.open_batch() as batch:
+            store_follow_up(batch, component, encoded)
+            batch.commit()
         stored = self._timeline.find_waiting(run.command_id)
         assert stored is not None
         self._apply(stored)

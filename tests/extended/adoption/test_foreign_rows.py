@@ -9,7 +9,8 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.orm import relationship
 
-from persistence import Mapping, UnitOfWork
+from persistence import Mapping
+from persistence.batches.batch import Batch
 
 RAISE_VERSION = """
     CREATE OR REPLACE FUNCTION raise_version() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
@@ -61,13 +62,13 @@ def create(postgresql):
 
 def run(database, *commands):
     """Run functions of a DTO and the session as a batch; return the last table's row."""
-    with UnitOfWork(database, "tests") as unit:
+    with Batch(database, "tests") as batch:
         for mapping, handle in commands:
-            aggregates = unit.identity_map(mapping.dto, mapping.table.name)
-            with unit.command():
+            aggregates = batch.segment.identity_map(mapping.dto, mapping.table.name)
+            with batch.segment.command():
                 dto = aggregates.get(1)
-                aggregates.put(handle(dto, unit.session) or dto, [object()])
-        unit.commit()
+                aggregates.put(handle(dto, batch.session) or dto, [object()])
+        batch.commit()
     return tuple(database.read(mapping.table.select())[0][1:])
 
 

@@ -71,10 +71,10 @@ class Firm:
         headers = {"schema-version": version, "retry-cause": str(uuid4()), "retry-internal": 1}
         body = json.dumps({"command_id": str(task_id), **fields}).encode()
         task = StoredCommand(body, {"type": type, "headers": headers})
-        with self.component.unit_of_work() as unit:
-            unit.inbox.record(InboxEntry(task_id, "", "retrying", 1))
-            unit.waiting.schedule_task(NewWaitingCommand(task, task_id, 1), unit.now())
-            unit.commit()
+        with self.component.open_batch() as batch:
+            batch.inbox.record(InboxEntry(task_id, "", "retrying", 1))
+            batch.waiting.schedule_task(NewWaitingCommand(task, task_id, 1), batch.now())
+            batch.commit()
 
     def apply_due_commands(self) -> None:
         scheduler = Scheduler(self.database, "tests", lambda: True)

@@ -9,9 +9,9 @@ from uuid import UUID, uuid4
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork
 from tests.support.foreign import Subscriber, create, update
 from tests.support.health import get
 from tests.support.system import System
@@ -40,15 +40,15 @@ BAD = (
 def store(system: System, messages: Sequence[OutgoingMessage], aggregates: int) -> None:
     """Put messages into the outbox, as events of these aggregates in turn."""
     ids = [UUID(int=number + 1) for number in range(aggregates)]
-    with Database(system.database_url) as database, UnitOfWork(database, system.name) as unit:
+    with Database(system.database_url) as database, Batch(database, system.name) as batch:
         for number, message in enumerate(messages):
             id, version = ids[number % aggregates], number // aggregates + 1
             place = {"aggregate-id": str(id), "aggregate-version": version}
-            unit.outbox.add(
+            batch.outbox.add(
                 message._replace(message_id=str(uuid4()), headers={**message.headers, **place}),
                 aggregate_id=id,
             )
-        unit.commit()
+        batch.commit()
 
 
 @pytest.mark.parametrize("spread", [10, 1], ids=["spread", "in a row"])

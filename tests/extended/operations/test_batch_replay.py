@@ -10,6 +10,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import delete
 
+from persistence.batches.batch import Batch
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.engine.errors import (
@@ -23,7 +24,6 @@ from persistence.operations.replays import Operation, update_replay_counts
 from persistence.operations.retention import OPERATION_PURGE_RULE
 from persistence.relay_session import RelaySession
 from persistence.tables import dead_letters, inbox, outbox
-from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.messages import UPDATE, create, read, update
 from tests.support.replay_scenario import ReplayScenario
@@ -152,16 +152,16 @@ def test_two_letters_of_one_command_are_sent_once(scenario):
 def test_a_batch_that_collides_is_sent_one_by_one(scenario):
     ids = scenario.failed(3)
     scenario.broken.clear()
-    commit = UnitOfWork.commit
+    commit = Batch.commit
     large: list[int] = []
 
-    def collide(unit: UnitOfWork) -> None:
-        if len(unit.waiting.pending_inserts[1]) > 1:
-            large.append(len(unit.waiting.pending_inserts[1]))
+    def collide(batch: Batch) -> None:
+        if len(batch.waiting.pending_inserts[1]) > 1:
+            large.append(len(batch.waiting.pending_inserts[1]))
             raise ConcurrentWrite("Another transaction has settled a command of this batch.")
-        commit(unit)
+        commit(batch)
 
-    with patch.object(UnitOfWork, "commit", collide):
+    with patch.object(Batch, "commit", collide):
         ended = scenario.replay(ids)
     assert large == [2]
     assert counts(ended) == {"asked": 3, "sent": 3, "applied": 3}

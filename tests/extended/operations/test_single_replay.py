@@ -8,10 +8,10 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, inbox, retries
-from persistence.unit_of_work import UnitOfWork
 from tests.support import messages, retrying
 from tests.support.component import component, rows
 from tests.support.deferring import defer
@@ -255,16 +255,16 @@ def test_a_letter_is_replayed_once(scenario):
 def meanwhile(scenario: SingleReplayScenario, do: Callable[[Processor], object]) -> None:
     """Replay the letter; before anything of that is written, somebody else does this."""
     url = scenario.database.url.render_as_string(hide_password=False)
-    write = UnitOfWork.write
+    write = Batch.write
     with Database(url) as other:
         elsewhere = Processor(component(other))
 
-        def after_the_other(unit: UnitOfWork) -> None:
-            with patch.object(UnitOfWork, "write", write):
+        def after_the_other(batch: Batch) -> None:
+            with patch.object(Batch, "write", write):
                 do(elsewhere)
-            write(unit)
+            write(batch)
 
-        with patch.object(UnitOfWork, "write", after_the_other):
+        with patch.object(Batch, "write", after_the_other):
             scenario.replay()
 
 

@@ -13,13 +13,13 @@ import pytest
 from sqlalchemy import text
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.inbox.store import Inbox
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.reports.rescheduling import COMMANDS_PER_RESCHEDULE_TRANSACTION, reschedule
 from tests.support.component import component, rows
@@ -328,8 +328,8 @@ def ended(scenario: WaitingScenario, commands: Sequence[DecodedMessage]) -> list
 def test_many_are_cancelled_in_one_transaction(scenario):
     commands = [scenario.failed(reply_to="sender") for _ in range(4)]
     stranger = read(CREATE, create())
-    commit = UnitOfWork.commit
-    with patch.object(UnitOfWork, "commit", autospec=True, side_effect=commit) as commits:
+    commit = Batch.commit
+    with patch.object(Batch, "commit", autospec=True, side_effect=commit) as commits:
         assert ended(scenario, [*commands, stranger]) == [True] * 4 + [False]
     assert commits.call_count <= 2  # one for them, one for a second look at the stranger
     assert {entry["status"] for entry in rows(scenario.database, inbox)} == {"failed"}
@@ -347,14 +347,14 @@ def test_large_ones_are_cancelled_a_few_at_a_time(scenario, monkeypatch):
 @pytest.mark.parametrize("error", [ConcurrentWrite, TransactionConflict])
 def test_many_that_are_in_the_way_of_a_consumer_are_cancelled_one_after_the_other(scenario, error):
     commands = [scenario.failed() for _ in range(3)]
-    write, errors = UnitOfWork.write, iter([error("deadlock detected")])
+    write, errors = Batch.write, iter([error("deadlock detected")])
 
-    def write_later(unit: UnitOfWork) -> None:
+    def write_later(batch: Batch) -> None:
         for each in errors:
             raise each
-        write(unit)
+        write(batch)
 
-    with patch.object(UnitOfWork, "write", write_later):
+    with patch.object(Batch, "write", write_later):
         assert ended(scenario, commands) == [True] * 3
     assert next(errors, None) is None
 
@@ -380,23 +380,23 @@ def test_a_consumer_that_has_it_first_wins(postgresql):
     received = scenario.failed()
     reschedule(scenario.database, "tests", [received.command_id])
     scenario.bug = False
-    write, cancelled = UnitOfWork.write, []
+    write, cancelled = Batch.write, []
     elsewhere = component(Database(postgresql.url.render_as_string(hide_password=False)))
     person = Thread(
         target=lambda: cancelled.append(cancel_waiting_command(elsewhere, received.command_id))
     )
 
-    def while_a_person_cancels(unit: UnitOfWork) -> None:
-        UnitOfWork.write = write  # the person writes, too
+    def while_a_person_cancels(batch: Batch) -> None:
+        Batch.write = write  # the person writes, too
         person.start()
         waits = (
             "SELECT count(*) FROM pg_stat_activity"
             " WHERE wait_event_type = 'Lock' AND datname = current_database()"
         )
         wait_for(lambda: postgresql.read(text(waits))[0][0], "the person to wait")
-        write(unit)
+        write(batch)
 
-    with patch.object(UnitOfWork, "write", while_a_person_cancels):
+    with patch.object(Batch, "write", while_a_person_cancels):
         assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
     person.join()
     elsewhere.database.dispose()

@@ -7,8 +7,8 @@ from uuid import UUID
 import pytest
 from sqlalchemy import event, text
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
 from persistence.waiting.due_commands import DueCommands
 from tests.unit.persistence.waiting.test_due_commands import COMPONENT, add, due, seconds_to_next
@@ -153,11 +153,11 @@ def test_no_statement_reads_a_whole_list(with_old_snapshot, is_analyzed):
         commands.next_due_at(now, now + timedelta(seconds=1))
         commands.place_dated_rows(keys, 10, now)
         assert len(commands.first_in_lines(keys, 10, now)) == 2
-        with UnitOfWork(database, COMPONENT) as unit:
-            assert unit.waiting.find_lists_and_read_inbox(keys, now, unit.inbox, []) == set(
+        with Batch(database, COMPONENT) as batch:
+            assert batch.waiting.find_lists_and_read_inbox(keys, now, batch.inbox, []) == set(
                 keys[:2]
             )
-            assert unit.list_heads(keys, [1, 2], now).keys() == set(keys[:2])
+            assert batch.list_heads(keys, [1, 2], now).keys() == set(keys[:2])
 
     ((pages_of_one_list,),) = database.read(text("SELECT pg_relation_size('retries') / 8192 / 3"))
     assert pages_read(database, use_every_statement) < pages_of_one_list

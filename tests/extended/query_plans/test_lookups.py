@@ -10,6 +10,7 @@ import pytest
 from sqlalchemy import Column, Connection, Integer, MetaData, Table, event, text
 
 from persistence.aggregates.removed_versions import RemovedVersions
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database, Transaction
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.row_encoding import (
@@ -20,7 +21,6 @@ from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS, HistoryReader
 from persistence.inbox.purge import INBOX_PURGE_RULE
 from persistence.operations import aggregate_letters
 from persistence.outbox.store import DELETE_OUTBOX_ROWS_BY_ID
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
 from persistence.waiting.leases import Lease
 from persistence.waiting.reports.reader import WaitingCommands
@@ -144,14 +144,14 @@ def run_tasks(database: Database) -> list[UUID]:
     assert claimer.next_due_times(["task.Due", "task.None"], timedelta(0), with_suspects=True)
     failed, deleted, *others = claimer.claim("task.Due", 8, lease, with_suspects=True)
     ids = [task.command_id for task in (failed, deleted, *others)]
-    with UnitOfWork(database, "tests") as unit:
-        locked, _ = unit.tasks.lock([*ids, uuid4()])
-        unit.inbox.read(ids)
+    with Batch(database, "tests") as batch:
+        locked, _ = batch.tasks.lock([*ids, uuid4()])
+        batch.inbox.read(ids)
         row_id = locked[failed.command_id].id
-        unit.tasks.schedule_retry(row_id, failed.message, 1, lease.ends_at, None)
-        assert unit.waiting.lock_commands(ids) == set()
-        assert unit.waiting.delete_by_ids([locked[deleted.command_id].id]) == 1
-        unit.commit()
+        batch.tasks.schedule_retry(row_id, failed.message, 1, lease.ends_at, None)
+        assert batch.waiting.lock_commands(ids) == set()
+        assert batch.waiting.delete_by_ids([locked[deleted.command_id].id]) == 1
+        batch.commit()
     claimer.release([lease.id])
     return [task.command_id for task in others]
 
@@ -163,9 +163,9 @@ def look_up_elsewhere(database: Database, ids: list[UUID]) -> None:
     assert len(waiting.find_many(ids)) == len(ids)
     assert list(waiting.batches(ids)) == [ids]
     assert len(HistoryReader(database, "tests").find(ids)) == len(ids)
-    with UnitOfWork(database, "tests") as unit:
-        assert unit.dead_letters.run_ids_among(ids) == set()
-        assert unit.dead_letters.delete_by_ids(unit.dead_letters.lock([MANY])) == 1
+    with Batch(database, "tests") as batch:
+        assert batch.dead_letters.run_ids_among(ids) == set()
+        assert batch.dead_letters.delete_by_ids(batch.dead_letters.lock([MANY])) == 1
     with Transaction(database) as transaction:
         assert len(RemovedVersions(transaction, "tests", "note").versions(ids)) == len(ids)
         assert all(*transaction.read(SELECT_PERIOD_OF_COMMANDS, {"component": "tests", "ids": ids}))

@@ -6,12 +6,12 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import text
 
+from persistence.batches.batch import Batch
 from persistence.engine import sessions
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
 from persistence.inbox.results import APPLIED
 from persistence.inbox.store import InboxEntry
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import store as retries
 from persistence.waiting import wait_lists
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS
@@ -37,16 +37,16 @@ def settle_some(database, number=20):
     query = (
         "SELECT command_id FROM inbox WHERE component = 'plans' AND status = 'retrying' LIMIT :n"
     )
-    with UnitOfWork(database, "plans") as unit:
-        ids = unit.session.execute(text(query), {"n": number}).scalars().all()
-        before = unit.session.execute(text(READ)).scalar_one()
-        unit.waiting.find_lists_and_read_inbox([uuid4()], unit.now(), unit.inbox, ids)
+    with Batch(database, "plans") as batch:
+        ids = batch.session.execute(text(query), {"n": number}).scalars().all()
+        before = batch.session.execute(text(READ)).scalar_one()
+        batch.waiting.find_lists_and_read_inbox([uuid4()], batch.now(), batch.inbox, ids)
         for command_id in ids:
-            unit.waiting.delete_rows_of_command(command_id)
-            unit.inbox.record(InboxEntry(command_id, "", APPLIED, 1))
-        unit.write()
-        read = unit.session.execute(text(READ)).scalar_one() - before
-        unit.commit()
+            batch.waiting.delete_rows_of_command(command_id)
+            batch.inbox.record(InboxEntry(command_id, "", APPLIED, 1))
+        batch.write()
+        read = batch.session.execute(text(READ)).scalar_one() - before
+        batch.commit()
     return read
 
 

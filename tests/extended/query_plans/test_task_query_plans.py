@@ -7,8 +7,8 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import event, text
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
 from persistence.waiting.leases import Lease
 from persistence.waiting.tasks.claims import TaskClaimer
@@ -45,8 +45,8 @@ def peek_claim_and_lock(database: Database) -> None:
     assert list(claimer.next_due_times(TYPES, FAR_AHEAD, with_suspects=False)) == TYPES[:2]
     assert claimer.claim("task.Later", 8, lease, with_suspects=True) == []
     claimed = claimer.claim("task.Due", 8, lease, with_suspects=True)
-    with UnitOfWork(database, "tests") as unit:
-        locked, _ = unit.tasks.lock([uuid4(), *(task.command_id for task in claimed)])
+    with Batch(database, "tests") as batch:
+        locked, _ = batch.tasks.lock([uuid4(), *(task.command_id for task in claimed)])
     assert len(locked) == 8
 
 

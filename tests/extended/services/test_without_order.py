@@ -87,10 +87,10 @@ def test_a_follow_up_stays_and_one_shard_keeps_what_all_have_made(sqlite, keys, 
     parts = LoopParts(component)
     event = as_foreign_event(messages.message("Rang", {}, message_id="1"), "bells", "Rang")
     parts.processor.apply([EventTranslator(component).decode(event)])
-    with component.unit_of_work() as unit:
+    with component.open_batch() as batch:
         run = RunSchedule(schedule="nightly", planned_at=datetime(2020, 1, 1, 3, tzinfo=UTC))
-        store_follow_up(unit, component, encode_run(component, run))
-        unit.commit()
+        store_follow_up(batch, component, encode_run(component, run))
+        batch.commit()
     begin = messages.message("job.Begin", {"command_id": str(UUID(int=int(keys[-1], 16)))})
     parts.intake.waiting.append(Delivery(1, False, begin))
     for _ in range(8):

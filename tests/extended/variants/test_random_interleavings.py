@@ -22,11 +22,11 @@ from hypothesis.stateful import (
 from sqlalchemy import Table, event
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import Reason
 from tests.sample.thing import Create
 from tests.sample.thing_table import things
@@ -482,14 +482,14 @@ class Interleavings(RuleBasedStateMachine):
 
     def _before_the_end(self, do: Callable[[], object]) -> Any:
         """Have this done before the next unit of work writes."""
-        write = UnitOfWork.write
+        write = Batch.write
 
-        def first(unit: UnitOfWork) -> None:
-            with patch.object(UnitOfWork, "write", write):
+        def first(batch: Batch) -> None:
+            with patch.object(Batch, "write", write):
                 do()
-            write(unit)
+            write(batch)
 
-        return patch.object(UnitOfWork, "write", first)
+        return patch.object(Batch, "write", first)
 
     def _die(self) -> None:
         raise Crash

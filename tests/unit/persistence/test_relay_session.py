@@ -9,6 +9,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import Select, func, select, text
 
+from persistence.batches.batch import Batch
 from persistence.engine import marks, process_locks
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
@@ -24,7 +25,6 @@ from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import inbox, outbox
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO
@@ -59,10 +59,10 @@ def second_postgresql(postgresql: Database) -> Iterator[Database]:
 
 def add(database: Database, messages: int, component: str = COMPONENT) -> None:
     """Store so many events."""
-    with UnitOfWork(database, component) as unit:
+    with Batch(database, component) as batch:
         for i in range(messages):
-            unit.outbox.add(MESSAGE._replace(message_id=f"{i}"))
-        unit.commit()
+            batch.outbox.add(MESSAGE._replace(message_id=f"{i}"))
+        batch.commit()
 
 
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
@@ -70,9 +70,9 @@ def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
     body = "x" * int(bites * MAX_QUERY_PAGE_BYTES)
     # Only the bytes before a row decide whether it is read, so the last one may be small.
     for each in [*[body] * read, "x"]:
-        with UnitOfWork(database, COMPONENT) as unit:
-            unit.outbox.add(MESSAGE._replace(body=each))
-            unit.commit()
+        with Batch(database, COMPONENT) as batch:
+            batch.outbox.add(MESSAGE._replace(body=each))
+            batch.commit()
     assert len(session.read_oldest(100)) == read
 
 
@@ -161,10 +161,10 @@ def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(postgresql, second_
 
 
 def add_replies(database: Database, count: int) -> None:
-    with UnitOfWork(database, COMPONENT) as unit:
+    with Batch(database, COMPONENT) as batch:
         for i in range(count):
-            unit.outbox.add(MESSAGE, reply_to=f"{i}")
-        unit.commit()
+            batch.outbox.add(MESSAGE, reply_to=f"{i}")
+        batch.commit()
 
 
 def test_replies_that_wait_do_not_hide_events(database, session):
@@ -250,7 +250,7 @@ def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgre
     monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
         RelaySession(postgresql, COMPONENT) as session,
-        UnitOfWork(second_postgresql, COMPONENT) as late,
+        Batch(second_postgresql, COMPONENT) as late,
     ):
         session.read_oldest(1)  # the look at everything
         late.outbox.add(MESSAGE._replace(message_id="late"))
@@ -336,12 +336,12 @@ def test_a_commit_of_another_component_is_not_notified(listening, postgresql):
 
 
 def test_a_commit_without_news_is_not_notified(listening, postgresql):
-    with UnitOfWork(postgresql, COMPONENT) as unit:
-        unit.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
-        unit.waiting.append_at(
+    with Batch(postgresql, COMPONENT) as batch:
+        batch.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
+        batch.waiting.append_at(
             NewWaitingCommand(StoredCommand(b"")), None, LONG_AGO, Reason.ATTEMPT
         )
-        unit.commit()
+        batch.commit()
     assert notified(listening, postgresql) == 0
 
 

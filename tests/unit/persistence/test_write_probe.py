@@ -7,12 +7,12 @@ import pytest
 from sqlalchemy import Connection, text
 from sqlalchemy.event import listen
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.outbox.store import check_outbox_deletable
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox, outbox
-from persistence.unit_of_work import UnitOfWork
 from persistence.write_probe import check_database_writable
 from tests.support.component import rows
 from tests.support.postgresql import connect
@@ -25,10 +25,10 @@ MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 @pytest.fixture
 def waiting(database: Database) -> Database:
     """A database with an event and a reply that wait for a relay."""
-    with UnitOfWork(database, "tests") as unit:
-        unit.outbox.add(MESSAGE)
-        unit.outbox.add(MESSAGE, reply_to="sender")
-        unit.commit()
+    with Batch(database, "tests") as batch:
+        batch.outbox.add(MESSAGE)
+        batch.outbox.add(MESSAGE, reply_to="sender")
+        batch.commit()
     return database
 
 

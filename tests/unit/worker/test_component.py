@@ -9,8 +9,9 @@ import pytest
 
 from domain import Change, handles
 from domain.messages import Command, Event
+from persistence import UnitOfWork
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create, ThingID
 from tests.sample.things import THING
 from tests.support.component import settings
@@ -45,27 +46,27 @@ def test_a_handler_is_made_with_its_dependencies(sqlite):
     class Handler(CommandHandler):
         def __init__(self, repository: Any, *, unit: UnitOfWork, price: int) -> None:
             super().__init__(repository)
-            self.given = unit, price
+            self.given = unit.session, price
 
     def dependencies(unit: UnitOfWork, settings: Settings) -> dict[str, Any]:
         return {"unit": unit, "price": settings.of(Prices).price}
 
     aggregate = replace(THING, handler=Handler, dependencies=dependencies)
-    with UnitOfWork(sqlite, "tests") as unit:
-        handlers = component(sqlite, aggregate, team=Prices()).handlers(unit)
-        assert handlers.handler_of(aggregate).given == (unit, 7)
+    with Batch(sqlite, "tests") as batch:
+        handlers = component(sqlite, aggregate, team=Prices()).handlers(batch)
+        assert handlers.handler_of(aggregate).given == (batch.session, 7)
 
 
 def test_a_listener_is_made_for_each_unit_of_work_and_hears_in_it(sqlite):
-    heard: list[tuple[UnitOfWork, Event]] = []
+    heard: list[tuple[Any, Event]] = []
 
     def listener(unit: UnitOfWork) -> Any:
-        return lambda event: heard.append((unit, event))
+        return lambda event: heard.append((unit.session, event))
 
-    with UnitOfWork(sqlite, "tests") as unit:
-        handlers = component(sqlite, replace(THING, listeners=[listener])).handlers(unit)
+    with Batch(sqlite, "tests") as batch:
+        handlers = component(sqlite, replace(THING, listeners=[listener])).handlers(batch)
         events = handlers.handle(Create())
-    assert heard == [(unit, events[0])]
+        assert heard == [(batch.session, events[0])]
 
 
 class Swapper(CommandHandler):
@@ -88,8 +89,8 @@ def locked(monkeypatch: pytest.MonkeyPatch) -> list[set[UUID]]:
 
 
 def handlers(database: Database, aggregate: Aggregate) -> Dispatcher:
-    with UnitOfWork(database, "tests") as unit:
-        return component(database, aggregate).handlers(unit)
+    with Batch(database, "tests") as batch:
+        return component(database, aggregate).handlers(batch)
 
 
 def test_all_aggregates_that_a_command_names_are_locked_together(sqlite, locked):
@@ -114,9 +115,9 @@ def test_aggregates_of_another_kind_are_locked_too(sqlite, locked):
     first = replace(THING, handler=Swapper, others={"other_id": "peer"})
     second = replace(THING, name="peer", handler=Peer)
     one, other = uuid4(), uuid4()
-    with UnitOfWork(sqlite, "tests") as unit:
+    with Batch(sqlite, "tests") as batch:
         both = Component(settings(str(sqlite.url)), [first, second], codec=None)
-        both.handlers(unit).lock([Swap(thing_id=one, other_id=other)])
+        both.handlers(batch).lock([Swap(thing_id=one, other_id=other)])
     assert locked == [{one}, {other}]
 
 
@@ -170,9 +171,9 @@ class VersionView:
 def test_queries_takes_the_class_of_a_view_or_a_name(sqlite):
     things = component(sqlite, replace(THING, view=VersionView))
     thing_id = uuid4()
-    with UnitOfWork(sqlite, "tests") as unit:
-        things.handlers(unit).handle(Create(thing_id=thing_id))
-        unit.commit()
+    with Batch(sqlite, "tests") as batch:
+        things.handlers(batch).handle(Create(thing_id=thing_id))
+        batch.commit()
     assert things.queries(VersionView, sqlite).get(thing_id) == VersionView(thing_id, 1)
     assert things.queries("thing", sqlite).get(thing_id) == VersionView(thing_id, 1)
 

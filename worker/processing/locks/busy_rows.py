@@ -7,8 +7,8 @@ from uuid import UUID
 from domain.ids import AggregateId
 from domain.messages import Command
 from persistence.aggregates.row_locks import lock_row, read_holders
+from persistence.batches.batch import Batch
 from persistence.engine.errors import SLOW_QUERY_ERRORS, RowStillBusy
-from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.component import Component
 from worker.definition.aggregate import Aggregate
 from worker.definition.entry import AggregateKindAndId
@@ -17,7 +17,7 @@ from worker.processing.locks.locked_commands import BusyRow, LockedCommands, Ski
 
 
 def wait_for_busy_row(
-    component: Component, unit: UnitOfWork, row: BusyRow, command: Command | None
+    component: Component, batch: Batch, row: BusyRow, command: Command | None
 ) -> None:
     """Wait long for a busy row, and then briefly for the other aggregates of its first command.
 
@@ -28,7 +28,7 @@ def wait_for_busy_row(
     """
 
     def lock(kind: str, aggregate_id: AggregateId) -> None:
-        lock_row(batch_of(unit).transaction, _dto_class(component, kind), aggregate_id)
+        lock_row(batch.transaction, _dto_class(component, kind), aggregate_id)
 
     owner = component.aggregate_for(command)
     if not (command and isinstance(owner, Aggregate)):  # An application service waits as it runs.
@@ -37,9 +37,9 @@ def wait_for_busy_row(
     if row.aggregate not in named:  # An earlier command of the list has needed it.
         return
     try:
-        unit.set_lock_timeout(row.wait_seconds)
+        batch.transaction.set_lock_timeout(row.wait_seconds)
         lock(*row.aggregate)
-        unit.set_lock_timeout(FURTHER_LOCK_WAIT_SECONDS)
+        batch.transaction.set_lock_timeout(FURTHER_LOCK_WAIT_SECONDS)
         for aggregate in named:
             if aggregate != row.aggregate:
                 lock(*aggregate)
@@ -49,7 +49,7 @@ def wait_for_busy_row(
 
 def watch_holders(
     component: Component,
-    unit: UnitOfWork,
+    batch: Batch,
     skipped: Mapping[UUID, SkippedCommand],
     locked_kinds: Set[str],
     locked_commands: LockedCommands,
@@ -66,7 +66,7 @@ def watch_holders(
             ids_by_kind[kind].add(aggregate_id)
     holders: dict[AggregateKindAndId, str] = {}
     for kind, ids in ids_by_kind.items():
-        by_id = read_holders(batch_of(unit).transaction, _dto_class(component, kind), ids)
+        by_id = read_holders(batch.transaction, _dto_class(component, kind), ids)
         holders |= {(kind, aggregate_id): holder for aggregate_id, holder in by_id.items()}
     for command_id, command in readable.items():
         of_command = {aggregate: holders.get(aggregate) for aggregate in command.aggregates}

@@ -10,10 +10,10 @@ from math import inf
 from time import monotonic
 from uuid import UUID
 
+from persistence.batches.batch import Batch
 from persistence.batches.service_segment import Effects
 from persistence.engine.deadlock_guard import DeadlockGuard
 from persistence.engine.errors import CommandLocked
-from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId
 from worker.processing.decoding import DecodedMessage, MessageBatch, aggregate_of_message_type
@@ -46,7 +46,7 @@ class ServiceLocks:
 
     Args:
         component: The component whose commands these are.
-        unit: The transaction.
+        batch: The transaction.
         policy: Its policy, whose timeout is set.
         locked_commands: Learns which commands meet locks.
 
@@ -58,12 +58,12 @@ class ServiceLocks:
     def __init__(
         self,
         component: Component,
-        unit: UnitOfWork,
+        batch: Batch,
         policy: LockPolicy,
         locked_commands: LockedCommands,
     ) -> None:
         self._component = component
-        self._unit = unit
+        self._batch = batch
         self._locked_commands = locked_commands
         # A longer one would let the application lose a deadlock.
         self._usual_timeout = policy.timeout or FURTHER_LOCK_WAIT_SECONDS
@@ -79,7 +79,7 @@ class ServiceLocks:
         """Enclose a command. If it waits long for its busy row, yield the guard of that wait."""
         row = self._take_busy_row(item)
         self._set_timeout(row.wait_seconds if row else self._timeout_of_commands)
-        guard = DeadlockGuard(batch_of(self._unit).transaction) if row else None
+        guard = DeadlockGuard(self._batch.transaction) if row else None
         started_at = monotonic()
         try:
             with guard or nullcontext():
@@ -120,7 +120,7 @@ class ServiceLocks:
     def _note_kept_command(self, effects: Effects) -> None:
         self.ends_at = min(self.ends_at, monotonic() + MAX_HOLDING_SECONDS)
         if effects.may_have_set_timeout:
-            self._unit.set_lock_timeout(self._timeout_of_commands)
+            self._batch.transaction.set_lock_timeout(self._timeout_of_commands)
             self._timeout = self._timeout_of_commands
 
     def _note_lock(self, row: BusyRow | None, seconds: float) -> None:
@@ -132,7 +132,7 @@ class ServiceLocks:
 
     def _set_timeout(self, timeout: float) -> None:
         if timeout != self._timeout:
-            self._unit.set_lock_timeout(timeout)
+            self._batch.transaction.set_lock_timeout(timeout)
             self._timeout = timeout
 
     def _key_of(self, item: DecodedMessage) -> AggregateKindAndId:

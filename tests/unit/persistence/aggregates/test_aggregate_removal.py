@@ -12,12 +12,14 @@ from sqlalchemy.orm import registry
 
 from domain.exceptions import NotFound
 from domain.messages import Event
+from persistence import UnitOfWork
 from persistence.aggregates.repository import ORMRepository
+from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, StatementRefused
 from persistence.tables import removed
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import create_repository
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import lines, metadata, orders
@@ -57,7 +59,7 @@ class Kind:
     database: Database
     table: Table
     make: Callable[[UUID], Any]
-    repository: Callable[[UnitOfWork], ORMRepository[Any]]
+    repository: Callable[[Batch], ORMRepository[Any]]
 
 
 @pytest.fixture(params=["columns", "objects"])
@@ -81,9 +83,7 @@ def kind(request: pytest.FixtureRequest, database: Database) -> Iterator[Kind]:
         database,
         notes,
         lambda id: Note(NoteDTO(id)),
-        lambda unit: ORMRepository(
-            unit.identity_map(NoteDTO, "note", removable=True), Note, "note"
-        ),
+        lambda unit: create_repository(unit, NoteDTO, Note, "note", removable=True),
     )
     notes.drop(database.engine)
     mappings.dispose()
@@ -96,20 +96,20 @@ def _order(order_id: UUID) -> OrderDTO:
 class Work:
     """A unit of work in which aggregates of one kind come and go; notes the versions of events."""
 
-    def __init__(self, kind: Kind, unit: UnitOfWork) -> None:
-        self.unit = unit
-        self.repository = kind.repository(unit)
+    def __init__(self, kind: Kind, batch: Batch) -> None:
+        self.batch = batch
+        self.repository = kind.repository(UnitOfWork(batch))
         self.versions: list[int] = []
         self._make = kind.make
 
     def do(self, *steps: Callable[[UUID], None], to: UUID, fail: bool = False) -> None:
         """Do these in one command, which may fail at its end."""
-        with suppress(Bug), self.unit.command():
+        with suppress(Bug), self.batch.segment.command():
             for step in steps:
                 step(to)
             if fail:
                 raise Bug
-            self.versions += [saved.aggregate_version for saved in self.unit.saved_events()]
+            self.versions += [saved.aggregate_version for saved in self.batch.segment.saved_events]
 
     def create(self, aggregate_id: UUID) -> None:
         assert self.repository.find(aggregate_id) is None
@@ -128,17 +128,17 @@ def happened() -> Event:
 
 @pytest.fixture
 def work(kind: Kind) -> Iterator[Work]:
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        yield Work(kind, unit)
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        yield Work(kind, batch)
 
 
 def run(kind: Kind, *names: str, to: UUID) -> list[int]:
     """Do each of these in a command of its own, all in one transaction; return the versions."""
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        work = Work(kind, unit)
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        work = Work(kind, batch)
         for name in names:
             work.do(getattr(work, name), to=to)
-        unit.commit()
+        batch.commit()
         return work.versions
 
 
@@ -234,14 +234,14 @@ SECOND_CREATE_FAILS = [("create", False), ("remove", False), ("create", True)]
 
 def run_failing(kind: Kind, steps: list[tuple[str, bool]], *, savepoints: bool) -> list[int]:
     """Do each of these in a command of its own, of which some fail; return the versions."""
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        work = Work(kind, unit)
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        work = Work(kind, batch)
         if savepoints:
-            unit.savepoints = Savepoints.FULL
+            batch.segment.savepoints = Savepoints.FULL
         aggregate_id = uuid4()
         for name, fails in steps:
             work.do(getattr(work, name), to=aggregate_id, fail=fails)
-        unit.commit()
+        batch.commit()
         return work.versions
 
 
@@ -266,28 +266,28 @@ def test_a_failed_removal_of_columns_is_undone_in_memory(kind):
 @pytest.mark.parametrize("savepoints", [False, True])
 def test_a_failed_creation_leaves_what_was_left(kind, savepoints):
     run(kind, "create", "remove", to=(aggregate_id := uuid4()))
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        work = Work(kind, unit)
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        work = Work(kind, batch)
         if savepoints:
-            unit.savepoints = Savepoints.FULL
+            batch.segment.savepoints = Savepoints.FULL
         work.do(work.create, to=aggregate_id, fail=True)
         work.do(work.create, to=aggregate_id)
-        unit.commit()
+        batch.commit()
     assert work.versions == [3]
 
 
 def test_components_count_each_for_itself(kind):
     run(kind, "create", "remove", to=(aggregate_id := uuid4()))
-    with UnitOfWork(kind.database, "another") as unit:
-        work = Work(kind, unit)
+    with Batch(kind.database, "another") as batch:
+        work = Work(kind, batch)
         work.do(work.create, to=aggregate_id)
     assert work.versions == [1]
 
 
 def test_who_removes_what_may_not_be_removed_is_told_the_way_out(kind, work):
     dto_class = type(kind.make(uuid4()).dto)
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        repository = ORMRepository(unit.identity_map(dto_class, "order"), Order, "order")
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        repository = ORMRepository(batch.segment.identity_map(dto_class, "order"), Order, "order")
         with pytest.raises(TypeError, match="give their repository removable=True"):
             repository.remove(kind.make(uuid4()), [happened()])
 
@@ -303,12 +303,12 @@ def test_all_that_are_removed_are_deleted_with_one_statement(kind):
         seen.append(statement)
 
     event.listen(kind.database.engine, "before_cursor_execute", note)
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        work = Work(kind, unit)
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        work = Work(kind, batch)
         work.repository.lock(ids)
         for aggregate_id in ids:
             work.do(work.remove, to=aggregate_id)
-        unit.commit()
+        batch.commit()
     event.remove(kind.database.engine, "before_cursor_execute", note)
     assert sum(statement.startswith("DELETE FROM notes") for statement in seen) == 1
 
@@ -329,7 +329,7 @@ def test_who_creates_what_came_and_went_meanwhile_collides(kind, other, work):
     work.do(work.create, to=aggregate_id)
     run(other, "create", "remove", to=aggregate_id)
     with pytest.raises(ConcurrentWrite):
-        work.unit.commit()
+        work.batch.commit()
 
 
 @with_two_writers
@@ -338,7 +338,7 @@ def test_who_lets_one_come_and_go_that_another_did_collides(kind, other, work):
     work.do(work.create, work.remove, to=aggregate_id)
     run(other, "create", "remove", to=aggregate_id)
     with pytest.raises(ConcurrentWrite):
-        work.unit.commit()
+        work.batch.commit()
 
 
 @with_two_writers
@@ -347,7 +347,7 @@ def test_who_lets_one_come_and_go_that_another_creates_collides(kind, other, wor
     work.do(work.create, work.remove, to=aggregate_id)
     run(other, "create", to=aggregate_id)
     with pytest.raises(ConcurrentWrite):
-        work.unit.commit()
+        work.batch.commit()
 
 
 @with_two_writers
@@ -361,11 +361,11 @@ def test_who_creates_after_a_removal_that_he_waited_for_goes_on_counting(kind, o
 def test_what_an_undone_command_has_read_is_read_anew(kind, other):
     """Its lock went with the savepoint, so that others may have changed it."""
     run(kind, "create", to=(aggregate_id := uuid4()))
-    with UnitOfWork(kind.database, TEST_COMPONENT_NAME) as unit:
-        work = Work(kind, unit)
-        unit.savepoints = Savepoints.FULL
+    with Batch(kind.database, TEST_COMPONENT_NAME) as batch:
+        work = Work(kind, batch)
+        batch.segment.savepoints = Savepoints.FULL
         work.do(work.change, to=aggregate_id, fail=True)
         assert run(other, "change", to=aggregate_id) == [2]
         work.do(work.change, to=aggregate_id)
-        unit.commit()
+        batch.commit()
     assert work.versions == [3]

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, select
 from sqlalchemy.orm import registry, relationship
 
-from persistence import UnitOfWork
+from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import CommandRefused, SavepointsRequired
 from tests.support.own_sql import DrawerDTO, OwnSqlHarness, SafeDTO, Script, safes
@@ -53,60 +53,60 @@ mappings.map_imperatively(
 
 
 @pytest.fixture
-def unit(database):
+def batch(database):
     metadata.create_all(database.engine)
-    with UnitOfWork(database, "tests") as unit:
-        yield unit
+    with Batch(database, "tests") as batch:
+        yield batch
 
 
-def create_board(unit):
-    unit.identity_map(BoardDTO, "board").put(BoardDTO(1, open=[CardDTO(7)]), ["created"])
+def create_board(batch):
+    batch.segment.identity_map(BoardDTO, "board").put(BoardDTO(1, open=[CardDTO(7)]), ["created"])
 
 
-def roll_back_a_visit(unit, savepoint):
+def roll_back_a_visit(batch, savepoint):
     """Have the new board written inside the savepoint."""
-    unit.insert(visits, {"board": 1})
-    assert len(unit.session.execute(select(visits)).all()) == 1
+    batch.insert(visits, {"board": 1})
+    assert len(batch.session.execute(select(visits)).all()) == 1
     savepoint.rollback()
 
 
-def test_a_move_to_another_list_is_not_undone_in_memory(unit):
+def test_a_move_to_another_list_is_not_undone_in_memory(batch):
     def move_and_fail():
-        board = unit.identity_map(BoardDTO, "board").get(1)
+        board = batch.segment.identity_map(BoardDTO, "board").get(1)
         board.done.append(board.open.pop())
         raise ValueError
 
-    with unit.command():
-        create_board(unit)
-    with pytest.raises(SavepointsRequired), unit.command():
+    with batch.segment.command():
+        create_board(batch)
+    with pytest.raises(SavepointsRequired), batch.segment.command():
         move_and_fail()
 
 
-def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(database, unit):
-    unit.savepoints = Savepoints.FULL
-    with unit.command():
-        create_board(unit)
-        roll_back_a_visit(unit, unit.session.begin_nested())
-    unit.commit()
+def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(database, batch):
+    batch.segment.savepoints = Savepoints.FULL
+    with batch.segment.command():
+        create_board(batch)
+        roll_back_a_visit(batch, batch.session.begin_nested())
+    batch.commit()
     assert (database.read(select(open_links)), database.read(select(visits))) == ([(1, 7)], [])
 
 
-def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(unit):
+def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(batch):
     def handle():
-        create_board(unit)
-        roll_back_a_visit(unit, unit.session.connection().begin_nested())
+        create_board(batch)
+        roll_back_a_visit(batch, batch.session.connection().begin_nested())
 
-    unit.savepoints = Savepoints.FULL
-    with pytest.raises(CommandRefused, match="begin_nested"), unit.command():
+    batch.segment.savepoints = Savepoints.FULL
+    with pytest.raises(CommandRefused, match="begin_nested"), batch.segment.command():
         handle()
 
 
-def test_an_aggregate_is_removed_with_a_child_that_was_just_added(database, unit):
+def test_an_aggregate_is_removed_with_a_child_that_was_just_added(database, batch):
     OwnSqlHarness(database).apply(Script(kind="safe"))
-    identity_map = unit.identity_map(SafeDTO, "safe", removable=True)
-    with unit.command():
+    identity_map = batch.segment.identity_map(SafeDTO, "safe", removable=True)
+    with batch.segment.command():
         safe = identity_map.get(1)
         safe.drawers.append(DrawerDTO(1, coins=0))
         identity_map.remove(safe, ["removed"])
-    unit.commit()
+    batch.commit()
     assert database.read(select(safes)) == []

@@ -15,12 +15,13 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.orm import composite, relationship
 
-from persistence import Mapping, UnitOfWork
+from persistence import Mapping
 from persistence.aggregates.field_types import find_unfit_columns
 from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.aggregates.verification import verify_stored_aggregates_by_page
 from persistence.aggregates.views import SQLViews
+from persistence.batches.batch import Batch
 from persistence.columns import Choice, ExactDecimal, Timestamp, metadata
 from tests.support import interpreter
 
@@ -140,13 +141,13 @@ def own_tables():
 
 def store(database, dto, change=None):
     """Store a new aggregate, or load it and change it. Return the DTO."""
-    with UnitOfWork(database, "tests") as unit:
-        aggregates = unit.identity_map(type(dto), "purse")
+    with Batch(database, "tests") as batch:
+        aggregates = batch.segment.identity_map(type(dto), "purse")
         if change:
             dto = aggregates.get(dto.id)
             change(dto)
         aggregates.put(dto, [])
-        unit.commit()
+        batch.commit()
     return dto
 
 

@@ -23,12 +23,13 @@ from sqlalchemy import (
 from sqlalchemy.orm import composite, registry
 
 from domain.messages import Event
+from persistence import UnitOfWork
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from persistence.aggregates.repository import ORMRepository
+from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import MAPPING, metadata, orders
@@ -164,16 +165,18 @@ def fail(do: Callable[..., object], *arguments: object) -> None:
     raise Bug
 
 
-def repository(unit: UnitOfWork, dto_class: type[Any]) -> ORMRepository[Aggregate]:
-    return ORMRepository(unit.identity_map(dto_class, "thing", removable=True), Aggregate, "thing")
+def repository(batch: Batch, dto_class: type[Any]) -> ORMRepository[Aggregate]:
+    return ORMRepository(
+        batch.segment.identity_map(dto_class, "thing", removable=True), Aggregate, "thing"
+    )
 
 
 def store(database: Database, root: type[Any], *dtos: Any) -> None:
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         for dto in dtos:
-            with unit.command():
-                repository(unit, root).save(Aggregate(dto), [happened()])
-        unit.commit()
+            with batch.segment.command():
+                repository(batch, root).save(Aggregate(dto), [happened()])
+        batch.commit()
 
 
 @pytest.mark.parametrize("root", [StopDTO, VehicleDTO, LorryDTO, CarDTO, BoxDTO])
@@ -183,8 +186,8 @@ def test_such_a_class_is_more_than_columns(tables, root):
 
 def test_a_composite_is_stored_and_loaded(database, tables):
     store(database, StopDTO, stop := StopDTO(uuid4(), Place(1, 2)))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        assert repository(unit, StopDTO).get(stop.id).dto.place == Place(1, 2)
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        assert repository(batch, StopDTO).get(stop.id).dto.place == Place(1, 2)
     assert rows(database, tables["stops"]) == [{"id": stop.id, "version": 1, "x": 1, "y": 2}]
 
 
@@ -202,29 +205,29 @@ def test_a_failed_change_is_undone_by_the_savepoint(database, tables, made, attr
     store(database, root, dto := made(uuid4()))
     before = getattr(dto, attribute)
     other = Place(7, 7) if attribute == "place" else 7
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.savepoints = Savepoints.FULL
-        things = repository(unit, root)
-        with suppress(Bug), unit.command():
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.segment.savepoints = Savepoints.FULL
+        things = repository(batch, root)
+        with suppress(Bug), batch.segment.command():
             thing = things.get(dto.id)
             setattr(thing.dto, attribute, other)
             things.save(thing, [happened()])
             raise Bug
-        with unit.command():
+        with batch.segment.command():
             thing = things.get(dto.id)
             assert (getattr(thing.dto, attribute), thing.dto.version) == (before, 1)
             things.save(thing, [happened()])
-        unit.commit()
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        thing = repository(unit, root).get(dto.id)
+        batch.commit()
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        thing = repository(batch, root).get(dto.id)
         assert (getattr(thing.dto, attribute), thing.dto.version) == (before, 2)
 
 
 def test_a_hierarchy_is_loaded_with_the_columns_of_all_its_tables(database, tables, statements):
     store(database, VehicleDTO, lorry := LorryDTO(uuid4(), "MAN", load=3))
     store(database, VehicleDTO, car := CarDTO(uuid4(), "Golf", seats=5))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        vehicles = repository(unit, VehicleDTO)
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        vehicles = repository(batch, VehicleDTO)
         vehicles.lock([lorry.id, car.id])
         statements.clear()
         assert vehicles.get(lorry.id).dto.load == 3
@@ -234,10 +237,10 @@ def test_a_hierarchy_is_loaded_with_the_columns_of_all_its_tables(database, tabl
 
 def test_a_member_of_a_hierarchy_is_removed_from_all_its_tables(database, tables):
     store(database, VehicleDTO, lorry := LorryDTO(uuid4(), "MAN", load=3))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        vehicles = repository(unit, VehicleDTO)
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        vehicles = repository(batch, VehicleDTO)
         vehicles.remove(vehicles.get(lorry.id), [happened()])
-        unit.commit()
+        batch.commit()
     assert [rows(database, tables[name]) for name in ("vehicles", "lorries")] == [[], []]
 
 
@@ -248,23 +251,23 @@ def test_a_computed_column_is_computed(database, tables):
 
 def test_a_change_within_a_value_is_written(database, tables):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        boxes = repository(unit, BoxDTO)
-        with unit.command():
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        boxes = repository(batch, BoxDTO)
+        with batch.segment.command():
             thing = boxes.get(box.id)
             thing.dto.sides.append(2)
             boxes.save(thing, [happened()])
-        unit.commit()
+        batch.commit()
     assert [row["sides"] for row in rows(database, tables["boxes"])] == [[1, 2]]
 
 
 def test_a_column_that_is_filled_in_is_filled_in(database, tables):
     store(database, NoteDTO, note := NoteDTO(uuid4()))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        notes = repository(unit, NoteDTO)
-        with unit.command():
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        notes = repository(batch, NoteDTO)
+        with batch.segment.command():
             notes.save(notes.get(note.id), [happened()])
-        unit.commit()
+        batch.commit()
     (row,) = rows(database, tables["notes"])
     assert (row["text"], row["number"], row["state"]) == ("empty", 42, "changed")
 
@@ -272,11 +275,11 @@ def test_a_column_that_is_filled_in_is_filled_in(database, tables):
 @pytest.mark.parametrize("has_savepoints", [False, True])
 def test_a_change_within_a_value_is_undone(database, tables, has_savepoints):
     store(database, BoxDTO, box := BoxDTO(uuid4(), [1]))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         if has_savepoints:
-            unit.savepoints = Savepoints.FULL
-        boxes = repository(unit, BoxDTO)
-        with suppress(Bug), unit.command():
+            batch.segment.savepoints = Savepoints.FULL
+        boxes = repository(batch, BoxDTO)
+        with suppress(Bug), batch.segment.command():
             boxes.get(box.id).dto.sides.append(2)
             raise Bug
         assert boxes.get(box.id).dto.sides == [1]
@@ -289,9 +292,9 @@ def test_a_class_that_lacks_what_every_dto_has_is_refused(database):
     table = Table("nameless", MetaData(), Column("id", Uuid, primary_key=True))
     mappings = registry(metadata=table.metadata)
     mappings.map_imperatively(Nameless, table)
-    unit = UnitOfWork(database, TEST_COMPONENT_NAME)
+    batch = Batch(database, TEST_COMPONENT_NAME)
     with pytest.raises(MappingError, match="Nameless has no column 'version'"):
-        unit.identity_map(Nameless, "nameless")
+        batch.segment.identity_map(Nameless, "nameless")
     mappings.dispose()
 
 
@@ -310,20 +313,20 @@ def statements(database: Database) -> Iterator[list[str]]:
 def place_orders(database: Database, count: int) -> Sequence[UUID]:
     MAPPING.apply()
     ids = [uuid4() for _ in range(count)]
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         for order_id in ids:
             dto = OrderDTO(order_id, lines=[LineDTO("tea", 1), LineDTO("milk", 2)])
-            ORDER.repository(unit).save(Order(dto), [happened()])
-        unit.commit()
+            ORDER.repository(UnitOfWork(batch)).save(Order(dto), [happened()])
+        batch.commit()
     return ids
 
 
 @pytest.mark.usefixtures("order_tables")
 def test_a_batch_of_orders_is_loaded_with_three_queries(database, statements):
     ids = place_orders(database, 10)
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         statements.clear()
-        found = ORDER.repository(unit)
+        found = ORDER.repository(UnitOfWork(batch))
         found.lock(ids)
         assert [len(found.get(order_id).dto.lines) for order_id in ids] == [2] * 10
     queries = [statement for statement in statements if statement.startswith("SELECT")]
@@ -354,9 +357,9 @@ def test_orders_are_locked_in_the_order_of_their_ids_and_before_they_are_loaded(
     database, statements
 ):
     ids = place_orders(database, 2)
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         statements.clear()
-        ORDER.repository(unit).lock(ids)
+        ORDER.repository(UnitOfWork(batch)).lock(ids)
     lock = next(statement for statement in statements if statement.startswith("SELECT"))
     assert "ORDER BY sample_orders.id" in lock
     assert lock.endswith("FOR NO KEY UPDATE") == database.is_postgresql
@@ -365,12 +368,14 @@ def test_orders_are_locked_in_the_order_of_their_ids_and_before_they_are_loaded(
 @pytest.mark.usefixtures("order_tables")
 def test_what_was_changed_and_not_saved_is_not_written(database):
     (order_id,) = place_orders(database, 1)
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        with unit.command():
-            ORDER.repository(unit).get(order_id).add_line("salt", 1)
-        unit.commit()
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        assert [line.product for line in ORDER.repository(unit).get(order_id).dto.lines] == [
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        with batch.segment.command():
+            ORDER.repository(UnitOfWork(batch)).get(order_id).add_line("salt", 1)
+        batch.commit()
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        assert [
+            line.product for line in ORDER.repository(UnitOfWork(batch)).get(order_id).dto.lines
+        ] == [
             "milk",
             "tea",
         ]
@@ -379,11 +384,11 @@ def test_what_was_changed_and_not_saved_is_not_written(database):
 @pytest.mark.usefixtures("order_tables")
 def test_a_lock_that_went_with_its_savepoint_is_taken_again(database, statements):
     (order_id,) = place_orders(database, 1)
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.savepoints = Savepoints.FULL
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.segment.savepoints = Savepoints.FULL
         for _ in range(2):
             statements.clear()
-            with suppress(Bug), unit.command():
-                ORDER.repository(unit).get(order_id)
+            with suppress(Bug), batch.segment.command():
+                ORDER.repository(UnitOfWork(batch)).get(order_id)
                 raise Bug
             assert any("FROM sample_orders" in statement for statement in statements)

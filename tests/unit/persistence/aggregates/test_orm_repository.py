@@ -23,10 +23,11 @@ from sqlalchemy import (
 from sqlalchemy.orm import registry
 
 from domain.messages import Command, Event
+from persistence import UnitOfWork
+from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.engine.database import Database
 from persistence.engine.errors import CommandRefused, ConcurrentWrite, TransactionConflict
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import CommandHandler, Create, ThingID, UpdateValue
 from tests.sample.thing_table import things
 from tests.sample.things import THING
@@ -39,21 +40,21 @@ class Bug(Exception):
     pass
 
 
-class Batch:
+class Work:
     """A unit of work with its repository and a handler on it."""
 
-    def __init__(self, unit: UnitOfWork) -> None:
-        self.unit = unit
-        self.repository = THING.repository(unit)
+    def __init__(self, batch: Batch) -> None:
+        self.batch = batch
+        self.repository = THING.repository(UnitOfWork(batch))
         self.handler = CommandHandler(self.repository)
 
     def handle(self, command: Command) -> None:
-        with self.unit.command():
+        with self.batch.segment.command():
             self.handler.handle(command)
 
     def fail(self, command: Command) -> None:
         """Handle a command with a bug that shows after everything was saved."""
-        with suppress(Bug), self.unit.command():
+        with suppress(Bug), self.batch.segment.command():
             self.handler.handle(command)
             raise Bug
 
@@ -63,9 +64,9 @@ class Batch:
 
 
 @pytest.fixture
-def batch(database: Database) -> Iterator[Batch]:
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        yield Batch(unit)
+def work(database: Database) -> Iterator[Work]:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        yield Work(batch)
 
 
 def new_id() -> ThingID:
@@ -78,11 +79,11 @@ def update(thing_id: ThingID, value: str) -> UpdateValue:
 
 def run(database: Database, *commands: Command) -> None:
     """Apply commands in a unit of work of their own."""
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        batch = Batch(unit)
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        work = Work(batch)
         for command in commands:
-            batch.handle(command)
-        unit.commit()
+            work.handle(command)
+        batch.commit()
 
 
 @pytest.fixture
@@ -93,128 +94,128 @@ def thing_id(database: Database) -> ThingID:
     return thing_id
 
 
-def test_a_failed_command_leaves_the_thing_as_it_was(batch, thing_id):
-    batch.fail(update(thing_id, "new"))
-    assert batch.state(thing_id) == ("old", 2)
+def test_a_failed_command_leaves_the_thing_as_it_was(work, thing_id):
+    work.fail(update(thing_id, "new"))
+    assert work.state(thing_id) == ("old", 2)
 
 
-def test_a_failed_command_is_not_written(batch, database, thing_id):
-    batch.fail(update(thing_id, "new"))
-    batch.unit.commit()
+def test_a_failed_command_is_not_written(work, database, thing_id):
+    work.fail(update(thing_id, "new"))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": "old", "version": 2}]
 
 
-def test_a_failed_command_leaves_no_event(batch, thing_id):
-    batch.fail(update(thing_id, "new"))
-    assert batch.unit.saved_events() == []
+def test_a_failed_command_leaves_no_event(work, thing_id):
+    work.fail(update(thing_id, "new"))
+    assert work.batch.segment.saved_events == []
 
 
-def test_a_failed_creation_leaves_no_thing(batch):
+def test_a_failed_creation_leaves_no_thing(work):
     thing_id = new_id()
-    batch.fail(Create(thing_id=thing_id))
-    assert batch.state(thing_id) is None
+    work.fail(Create(thing_id=thing_id))
+    assert work.state(thing_id) is None
 
 
-def test_a_failed_creation_is_not_written(batch, database):
-    batch.fail(Create())
-    batch.unit.commit()
+def test_a_failed_creation_is_not_written(work, database):
+    work.fail(Create())
+    work.batch.commit()
     assert rows(database, things) == []
 
 
-def test_after_a_failed_creation_the_thing_can_be_created(batch, database):
+def test_after_a_failed_creation_the_thing_can_be_created(work, database):
     thing_id = new_id()
-    batch.fail(Create(thing_id=thing_id))
-    batch.handle(Create(thing_id=thing_id))
-    batch.unit.commit()
+    work.fail(Create(thing_id=thing_id))
+    work.handle(Create(thing_id=thing_id))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": None, "version": 1}]
 
 
-def test_a_failed_command_leaves_what_earlier_ones_did(batch, database, thing_id):
-    batch.handle(update(thing_id, "1"))
-    batch.fail(update(thing_id, "2"))
-    batch.unit.commit()
+def test_a_failed_command_leaves_what_earlier_ones_did(work, database, thing_id):
+    work.handle(update(thing_id, "1"))
+    work.fail(update(thing_id, "2"))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": "1", "version": 3}]
 
 
-def test_later_commands_go_on_from_what_was_left(batch, database, thing_id):
-    batch.fail(update(thing_id, "1"))
-    batch.handle(update(thing_id, "2"))
-    batch.unit.commit()
+def test_later_commands_go_on_from_what_was_left(work, database, thing_id):
+    work.fail(update(thing_id, "1"))
+    work.handle(update(thing_id, "2"))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": "2", "version": 3}]
 
 
-def test_a_failed_update_leaves_the_creation_before_it(batch, database):
+def test_a_failed_update_leaves_the_creation_before_it(work, database):
     thing_id = new_id()
-    batch.handle(Create(thing_id=thing_id))
-    batch.fail(update(thing_id, "new"))
-    batch.unit.commit()
+    work.handle(Create(thing_id=thing_id))
+    work.fail(update(thing_id, "new"))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": None, "version": 1}]
 
 
-def test_a_command_that_fails_after_creating_and_updating_leaves_nothing(batch, database):
+def test_a_command_that_fails_after_creating_and_updating_leaves_nothing(work, database):
     thing_id = new_id()
-    with suppress(Bug), batch.unit.command():
-        batch.handler.handle(Create(thing_id=thing_id))
-        batch.handler.handle(update(thing_id, "new"))
+    with suppress(Bug), work.batch.segment.command():
+        work.handler.handle(Create(thing_id=thing_id))
+        work.handler.handle(update(thing_id, "new"))
         raise Bug
-    batch.unit.commit()
+    work.batch.commit()
     assert rows(database, things) == []
 
 
-def test_a_command_that_fails_without_saving_leaves_nothing(batch, database, thing_id):
-    with suppress(Bug), batch.unit.command():
-        batch.repository.find(thing_id).update(update(thing_id, "new"))
+def test_a_command_that_fails_without_saving_leaves_nothing(work, database, thing_id):
+    with suppress(Bug), work.batch.segment.command():
+        work.repository.find(thing_id).update(update(thing_id, "new"))
         raise Bug
-    batch.unit.commit()
-    assert batch.unit._batch.segment.command_count  # the unit has worked
+    work.batch.commit()
+    assert work.batch.segment.command_count  # the batch has worked
     assert rows(database, things) == [{"id": thing_id, "value": "old", "version": 2}]
 
 
-def test_a_half_done_change_is_not_seen_by_later_commands(batch, thing_id):
-    with suppress(Bug), batch.unit.command():
-        batch.repository.find(thing_id).update(update(thing_id, "new"))
+def test_a_half_done_change_is_not_seen_by_later_commands(work, thing_id):
+    with suppress(Bug), work.batch.segment.command():
+        work.repository.find(thing_id).update(update(thing_id, "new"))
         raise Bug
-    assert batch.state(thing_id) == ("old", 2)
+    assert work.state(thing_id) == ("old", 2)
 
 
-def test_a_command_that_changed_two_things_is_undone_on_both(batch, database, thing_id):
+def test_a_command_that_changed_two_things_is_undone_on_both(work, database, thing_id):
     other_id = new_id()
     run(database, Create(thing_id=other_id), update(other_id, "other"))
-    with suppress(Bug), batch.unit.command():
-        batch.handler.handle(update(thing_id, "new"))
-        batch.handler.handle(update(other_id, "new"))
+    with suppress(Bug), work.batch.segment.command():
+        work.handler.handle(update(thing_id, "new"))
+        work.handler.handle(update(other_id, "new"))
         raise Bug
-    assert (batch.state(thing_id), batch.state(other_id)) == (("old", 2), ("other", 2))
+    assert (work.state(thing_id), work.state(other_id)) == (("old", 2), ("other", 2))
 
 
-def test_several_commands_of_a_batch_on_one_thing_are_all_applied(batch, database, thing_id):
+def test_several_commands_of_a_batch_on_one_thing_are_all_applied(work, database, thing_id):
     for value in ("1", "2", "3"):
-        batch.handle(update(thing_id, value))
-    batch.unit.commit()
+        work.handle(update(thing_id, value))
+    work.batch.commit()
     assert rows(database, things) == [{"id": thing_id, "value": "3", "version": 5}]
 
 
-def test_the_events_of_a_command_have_their_place_in_the_history(batch, thing_id):
-    with batch.unit.command():
-        (first,) = batch.handler.handle(update(thing_id, "1"))
-        (second,) = batch.handler.handle(update(thing_id, "2"))
-        saved = batch.unit.saved_events()
+def test_the_events_of_a_command_have_their_place_in_the_history(work, thing_id):
+    with work.batch.segment.command():
+        (first,) = work.handler.handle(update(thing_id, "1"))
+        (second,) = work.handler.handle(update(thing_id, "2"))
+        saved = work.batch.segment.saved_events
     assert [(s.event, s.aggregate_type, s.aggregate_id, s.aggregate_version) for s in saved] == [
         (first, "thing", thing_id, 3),
         (second, "thing", thing_id, 4),
     ]
 
 
-def test_only_the_events_of_the_current_command_are_told(batch, thing_id):
-    batch.handle(update(thing_id, "1"))
-    with batch.unit.command():
-        events = batch.handler.handle(update(thing_id, "2"))
-        assert [saved.event for saved in batch.unit.saved_events()] == events
+def test_only_the_events_of_the_current_command_are_told(work, thing_id):
+    work.handle(update(thing_id, "1"))
+    with work.batch.segment.command():
+        events = work.handler.handle(update(thing_id, "2"))
+        assert [saved.event for saved in work.batch.segment.saved_events] == events
 
 
-def test_nothing_is_there_for_others_before_the_commit(batch, database):
+def test_nothing_is_there_for_others_before_the_commit(work, database):
     thing_id = new_id()
-    batch.handle(Create(thing_id=thing_id))
+    work.handle(Create(thing_id=thing_id))
     reader = reading(database)
     found = THING.views(reader).find(thing_id)
     reader.dispose()
@@ -222,8 +223,8 @@ def test_nothing_is_there_for_others_before_the_commit(batch, database):
 
 
 def test_a_unit_that_is_left_without_commit_has_done_nothing(database):
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        Batch(unit).handle(Create())
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        Work(batch).handle(Create())
     assert rows(database, things) == []
 
 
@@ -241,27 +242,27 @@ def statements(database: Database, thing_id: ThingID) -> Iterator[list[str]]:
     event.remove(database.engine, "before_cursor_execute", note)
 
 
-def test_all_things_of_a_batch_are_loaded_with_one_query(batch, statements, thing_id):
-    batch.repository.lock([thing_id, new_id(), new_id()])
+def test_all_things_of_a_batch_are_loaded_with_one_query(work, statements, thing_id):
+    work.repository.lock([thing_id, new_id(), new_id()])
     assert len(statements) == 1
 
 
-def test_what_is_loaded_is_not_asked_for_again(batch, statements, thing_id):
-    batch.repository.lock([thing_id])
-    batch.repository.lock([thing_id])
-    batch.handle(update(thing_id, "new"))
+def test_what_is_loaded_is_not_asked_for_again(work, statements, thing_id):
+    work.repository.lock([thing_id])
+    work.repository.lock([thing_id])
+    work.handle(update(thing_id, "new"))
     assert len(statements) == 1
 
 
-def test_what_does_not_exist_is_not_asked_for_again(batch, statements):
+def test_what_does_not_exist_is_not_asked_for_again(work, statements):
     missing = new_id()
-    batch.repository.lock([missing])
-    assert batch.repository.find(missing) is None
+    work.repository.lock([missing])
+    assert work.repository.find(missing) is None
     assert len(statements) == 1
 
 
-def test_a_batch_without_things_asks_for_none(batch, statements):
-    batch.repository.lock([])
+def test_a_batch_without_things_asks_for_none(work, statements):
+    work.repository.lock([])
     assert statements == []
 
 
@@ -307,21 +308,21 @@ def is_locked(database: Database, thing_id: UUID) -> bool:
 def test_a_thing_stays_locked_until_the_commit(postgresql, other):
     thing_id = new_id()
     run(postgresql, Create(thing_id=thing_id))
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        THING.repository(unit).lock([thing_id])
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        THING.repository(UnitOfWork(batch)).lock([thing_id])
         assert is_locked(other, thing_id)
-        unit.commit()
+        batch.commit()
         assert not is_locked(other, thing_id)
 
 
 def test_who_waits_for_a_lock_sees_what_its_holder_committed(postgresql, other):
     thing_id = new_id()
     run(postgresql, Create(thing_id=thing_id))
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        Batch(unit).handle(update(thing_id, "first"))
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        Work(batch).handle(update(thing_id, "first"))
         thread, errors = in_thread(lambda: run(other, update(thing_id, "second")))
         wait_for(lambda: waits_for_a_lock(postgresql), "the second one waits", 5)
-        unit.commit()
+        batch.commit()
     thread.join(10)
     assert errors == []
     assert rows(postgresql, things) == [{"id": thing_id, "value": "second", "version": 3}]
@@ -334,11 +335,11 @@ def test_locks_are_taken_in_the_order_of_ids(postgresql, other):
     run(postgresql, Create(thing_id=low))
 
     def lock_both() -> None:
-        with UnitOfWork(other, TEST_COMPONENT_NAME) as unit:
-            THING.repository(unit).lock([high, low])
+        with Batch(other, TEST_COMPONENT_NAME) as batch:
+            THING.repository(UnitOfWork(batch)).lock([high, low])
 
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        THING.repository(unit).lock([low])
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        THING.repository(UnitOfWork(batch)).lock([low])
         thread, errors = in_thread(lock_both)
         wait_for(lambda: waits_for_a_lock(postgresql), "the other one waits", 5)
         assert not is_locked(postgresql, high)
@@ -352,12 +353,12 @@ def test_a_lock_that_is_held_too_long_is_a_conflict(postgresql):
     impatient = Database(postgresql.url.render_as_string(hide_password=False), deadline=0.3)
     try:
         with (
-            UnitOfWork(postgresql, TEST_COMPONENT_NAME) as holder,
-            UnitOfWork(impatient, TEST_COMPONENT_NAME) as unit,
+            Batch(postgresql, TEST_COMPONENT_NAME) as holder,
+            Batch(impatient, TEST_COMPONENT_NAME) as batch,
         ):
-            THING.repository(holder).lock([thing_id])
+            THING.repository(UnitOfWork(holder)).lock([thing_id])
             with pytest.raises(TransactionConflict):
-                THING.repository(unit).lock([thing_id])
+                THING.repository(UnitOfWork(batch)).lock([thing_id])
     finally:
         impatient.dispose()
 
@@ -365,11 +366,11 @@ def test_a_lock_that_is_held_too_long_is_a_conflict(postgresql):
 def test_two_who_create_the_same_thing_collide(postgresql, other):
     thing_id = new_id()
     with (
-        UnitOfWork(postgresql, TEST_COMPONENT_NAME) as first,
-        UnitOfWork(other, TEST_COMPONENT_NAME) as second,
+        Batch(postgresql, TEST_COMPONENT_NAME) as first,
+        Batch(other, TEST_COMPONENT_NAME) as second,
     ):
-        Batch(first).handle(Create(thing_id=thing_id))
-        Batch(second).handle(Create(thing_id=thing_id))
+        Work(first).handle(Create(thing_id=thing_id))
+        Work(second).handle(Create(thing_id=thing_id))
         first.commit()
         with pytest.raises(ConcurrentWrite):
             second.commit()
@@ -379,12 +380,12 @@ def test_on_sqlite_one_who_writes_at_a_time(sqlite):
     impatient = Database(sqlite.url.render_as_string(), deadline=0.1)
     try:
         with (
-            UnitOfWork(sqlite, TEST_COMPONENT_NAME) as holder,
-            UnitOfWork(impatient, TEST_COMPONENT_NAME) as unit,
+            Batch(sqlite, TEST_COMPONENT_NAME) as holder,
+            Batch(impatient, TEST_COMPONENT_NAME) as batch,
         ):
-            THING.repository(holder).lock([new_id()])
+            THING.repository(UnitOfWork(holder)).lock([new_id()])
             with pytest.raises(TransactionConflict):
-                THING.repository(unit).lock([new_id()])
+                THING.repository(UnitOfWork(batch)).lock([new_id()])
     finally:
         impatient.dispose()
 
@@ -419,70 +420,70 @@ def happened() -> Event:
     return Event(command_id=uuid4())
 
 
-def test_a_change_within_an_attribute_is_undone(batch, baskets):
-    dtos = batch.unit.identity_map(BasketDTO, "basket")
-    with batch.unit.command():
+def test_a_change_within_an_attribute_is_undone(work, baskets):
+    dtos = work.batch.segment.identity_map(BasketDTO, "basket")
+    with work.batch.segment.command():
         dtos.put(basket := BasketDTO(uuid4(), ["apple"]), [happened()])
-    with suppress(Bug), batch.unit.command():
+    with suppress(Bug), work.batch.segment.command():
         dtos.get(basket.id).items.append("pear")
         raise Bug
     assert dtos.get(basket.id).items == ["apple"]
 
 
-def test_a_change_within_an_attribute_is_written(batch, database, baskets):
+def test_a_change_within_an_attribute_is_written(work, database, baskets):
     basket = BasketDTO(uuid4(), ["apple"])
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.identity_map(BasketDTO, "basket").put(basket, [happened()])
-        unit.commit()
-    dtos = batch.unit.identity_map(BasketDTO, "basket")
-    with batch.unit.command():
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.segment.identity_map(BasketDTO, "basket").put(basket, [happened()])
+        batch.commit()
+    dtos = work.batch.segment.identity_map(BasketDTO, "basket")
+    with work.batch.segment.command():
         found = dtos.get(basket.id)
         found.items.append("pear")
         dtos.put(found, [happened()])
-    batch.unit.commit()
+    work.batch.commit()
     assert rows(database, baskets) == [{"id": basket.id, "items": ["apple", "pear"], "version": 2}]
 
 
-def test_with_savepoints_what_is_refused_is_undone_alone(batch, database, baskets):
-    batch.unit.savepoints = Savepoints.FULL
-    dtos = batch.unit.identity_map(BasketDTO, "basket")
-    with batch.unit.command():
+def test_with_savepoints_what_is_refused_is_undone_alone(work, database, baskets):
+    work.batch.segment.savepoints = Savepoints.FULL
+    dtos = work.batch.segment.identity_map(BasketDTO, "basket")
+    with work.batch.segment.command():
         dtos.put(basket := BasketDTO(uuid4()), [happened()])
-    with pytest.raises(CommandRefused), batch.unit.command():
+    with pytest.raises(CommandRefused), work.batch.segment.command():
         dtos.put(dtos.get(basket.id), [happened(), happened()])
-    with batch.unit.command():
+    with work.batch.segment.command():
         dtos.put(dtos.get(basket.id), [happened()])
-    batch.unit.commit()
+    work.batch.commit()
     assert rows(database, baskets) == [{"id": basket.id, "items": [], "version": 2}]
 
 
-def test_with_savepoints_a_command_finds_what_the_database_made_of_the_one_before(batch, database):
+def test_with_savepoints_a_command_finds_what_the_database_made_of_the_one_before(work, database):
     thing_id = new_id()
-    batch.unit.savepoints = Savepoints.FULL
-    batch.handle(Create(thing_id=thing_id))
-    with batch.unit.command():
-        batch.unit.session.execute(things.update().values(value="No. 4711"))
-    with batch.unit.command():
-        thing = batch.repository.get(thing_id)
-        batch.repository.save(thing, [Event(command_id=uuid4())])
-    batch.unit.commit()
+    work.batch.segment.savepoints = Savepoints.FULL
+    work.handle(Create(thing_id=thing_id))
+    with work.batch.segment.command():
+        work.batch.session.execute(things.update().values(value="No. 4711"))
+    with work.batch.segment.command():
+        thing = work.repository.get(thing_id)
+        work.repository.save(thing, [Event(command_id=uuid4())])
+    work.batch.commit()
     assert [row["value"] for row in rows(database, things)] == ["No. 4711"]
 
 
 @pytest.mark.parametrize("refused", ["SET statement_timeout = 0", " set time zone 'Asia/Tokyo'"])
 def test_what_a_command_sets_for_its_session_is_refused_as_it_would_stay(postgresql, refused):
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        unit.session.execute(text("SET LOCAL statement_timeout = 0"))
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        batch.session.execute(text("SET LOCAL statement_timeout = 0"))
         with pytest.raises(RuntimeError, match="use SET LOCAL"):
-            unit.session.execute(text(refused))
+            batch.session.execute(text(refused))
 
 
-def test_a_unit_of_work_keeps_aggregates_of_several_types_apart(batch, database, baskets):
+def test_a_unit_of_work_keeps_aggregates_of_several_types_apart(work, database, baskets):
     shared_id = new_id()
-    with batch.unit.command():
-        batch.unit.identity_map(BasketDTO, "basket").put(BasketDTO(shared_id), [happened()])
-        batch.handler.handle(Create(thing_id=shared_id))
-        types = [saved.aggregate_type for saved in batch.unit.saved_events()]
-    batch.unit.commit()
+    with work.batch.segment.command():
+        work.batch.segment.identity_map(BasketDTO, "basket").put(BasketDTO(shared_id), [happened()])
+        work.handler.handle(Create(thing_id=shared_id))
+        types = [saved.aggregate_type for saved in work.batch.segment.saved_events]
+    work.batch.commit()
     assert types == ["basket", "thing"]  # as it was saved
     assert [len(rows(database, table)) for table in (things, baskets)] == [1, 1]

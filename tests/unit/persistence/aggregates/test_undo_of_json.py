@@ -1,10 +1,11 @@
-"""A failed command that has used an aggregate with JSON undoes no earlier command of its unit."""
+"""A failed command that has used an aggregate with JSON undoes no earlier command of its batch."""
 
 from contextlib import closing, suppress
 
 import pytest
 
 from persistence import UnitOfWork
+from persistence.batches.batch import Batch
 from persistence.engine.errors import LightSavepointsRequired
 from tests.support.own_sql import Bug
 from tests.support.programs import Program, Runner
@@ -25,26 +26,26 @@ def change_and_fail(cart):
 
 
 def test_an_earlier_removal_stays(runner):
-    with UnitOfWork(runner.database, "tests") as unit:
-        carts = runner.cart_entry.repository(unit)
-        with unit.command():
+    with Batch(runner.database, "tests") as batch:
+        carts = runner.cart_entry.repository(UnitOfWork(batch))
+        with batch.segment.command():
             carts.remove(carts.get(1), [])
-        with suppress(Bug), unit.command():
+        with suppress(Bug), batch.segment.command():
             carts.find(1)
             raise Bug
-        unit.commit()
+        batch.commit()
 
     assert [row["id"] for row in runner.schema.read()["carts"]] == [2]
 
 
 def test_a_change_in_place_after_an_earlier_one_needs_a_savepoint(runner):
-    with UnitOfWork(runner.database, "tests") as unit:
-        carts = runner.cart_entry.repository(unit)
-        with unit.command():
+    with Batch(runner.database, "tests") as batch:
+        carts = runner.cart_entry.repository(UnitOfWork(batch))
+        with batch.segment.command():
             cart = carts.get(1)
             cart.dto.tags.append("kept")
             carts.save(cart, [])
-            unit.session.flush()
+            batch.session.flush()
 
-        with pytest.raises(LightSavepointsRequired), unit.command():
+        with pytest.raises(LightSavepointsRequired), batch.segment.command():
             change_and_fail(carts.get(1))

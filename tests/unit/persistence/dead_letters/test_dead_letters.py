@@ -14,6 +14,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import event, select
 
+from persistence.batches.batch import Batch
 from persistence.dead_letters import store as filling
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.importer import import_dead_letters
@@ -30,7 +31,6 @@ from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
-from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 
 NOW = datetime.now(UTC)
@@ -131,9 +131,9 @@ def test_many_that_stay_end_no_purge_before_its_last_letter(database, deletions,
 
 def test_a_letter_dies_by_the_database_s_clock(database, monkeypatch):
     monkeypatch.setattr(database, "now", lambda: NOW - timedelta(days=400))
-    with UnitOfWork(database, "tests") as unit:
-        unit.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"")))
-        unit.commit()
+    with Batch(database, "tests") as batch:
+        batch.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"")))
+        batch.commit()
     assert [row["died_at"] for row in rows(database, dead_letters)] == [NOW - timedelta(days=400)]
 
 
@@ -271,9 +271,9 @@ def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(datab
 
 
 def test_a_letter_is_written_with_its_fingerprint(database):
-    with UnitOfWork(database, "tests") as unit:
-        unit.dead_letters.add(DeadLetter("crash", "No. 7", StoredCommand(b""), type="a.B"))
-        unit.commit()
+    with Batch(database, "tests") as batch:
+        batch.dead_letters.add(DeadLetter("crash", "No. 7", StoredCommand(b""), type="a.B"))
+        batch.commit()
     (row,) = rows(database, dead_letters)
     assert row["fingerprint"] == hash_dead_letter_cause("crash", "a.B", "No. 8", None)
 
@@ -377,10 +377,10 @@ def test_a_bite_on_sqlite_begins_where_the_last_one_ended(migrated_sqlite_url):
 
 def test_as_many_letters_are_read_at_a_time_as_memory_can_hold(database, monkeypatch):
     monkeypatch.setattr(paging, "BATCH_BYTES", 10)
-    with UnitOfWork(database, "tests") as unit:
+    with Batch(database, "tests") as batch:
         for size in (4, 6, 1, 20, 3):
-            unit.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"x" * size, {})))
-        unit.commit()
+            batch.dead_letters.add(DeadLetter("crash", "r", StoredCommand(b"x" * size, {})))
+        batch.commit()
     views = DeadLetterReader(database, "tests")
     ids = [letter.id for letter in views.walk(ALL_DEAD_LETTERS)]
     first, second, third, fourth, fifth = ids

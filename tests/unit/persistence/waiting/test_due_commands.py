@@ -6,9 +6,9 @@ from uuid import UUID, uuid4
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS, DueCommands
 from persistence.waiting.kinds import (
@@ -31,16 +31,16 @@ def commands(database: Database) -> DueCommands:
 
 def add(database: Database, *due_in: float, component: str = COMPONENT) -> None:
     """Store commands that are due in so many seconds."""
-    with UnitOfWork(database, component) as unit:
+    with Batch(database, component) as batch:
         for seconds in due_in:
             due_at = database.now() + timedelta(seconds=seconds)
-            unit.waiting.append_at(
+            batch.waiting.append_at(
                 NewWaitingCommand(StoredCommand(f"{seconds}".encode())),
                 None,
                 due_at,
                 Reason.ATTEMPT,
             )
-        unit.commit()
+        batch.commit()
 
 
 def due(commands: DueCommands, limit: int = 10) -> list[str]:
@@ -73,15 +73,15 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
 def test_no_more_is_read_than_a_bite_holds(database, commands, monkeypatch, bites, read):
     monkeypatch.setattr("worker.processing.scheduler.MAX_QUERY_PAGE_BYTES", 1000)
-    with UnitOfWork(database, COMPONENT) as unit:
+    with Batch(database, COMPONENT) as batch:
         for _ in range(4):
-            unit.waiting.append_at(
+            batch.waiting.append_at(
                 NewWaitingCommand(StoredCommand(b"x" * int(bites * 1000))),
                 None,
                 LONG_AGO,
                 Reason.ATTEMPT,
             )
-        unit.commit()
+        batch.commit()
     scheduler = Scheduler(database, COMPONENT, lambda: True)
     assert len(scheduler.take_due(100)) == read
 
@@ -90,9 +90,9 @@ def test_a_command_comes_with_what_its_row_knows(database, commands):
     command_id, line = uuid4(), uuid4()
     addresses = (ReplyAddress("sender", None),)
     new = NewWaitingCommand(StoredCommand(b""), command_id, 3, "Oops", 2, addresses)
-    with UnitOfWork(database, COMPONENT) as unit:
-        unit.waiting.put_first(new, line, LONG_AGO, Reason.LOCK, place=7)
-        unit.commit()
+    with Batch(database, COMPONENT) as batch:
+        batch.waiting.put_first(new, line, LONG_AGO, Reason.LOCK, place=7)
+        batch.commit()
     ((row, *_),) = commands.due_rows(database.now(), 10)
     wait = InList(line, 7, LONG_AGO)
     assert row == WaitingCommand(row.id, command_id, 3, wait, Reason.LOCK, "Oops", 2, addresses)
@@ -102,13 +102,13 @@ def test_each_list_of_a_page_is_examined_by_itself(database, commands):
     short_list, long_list, list_with_line = uuid4(), uuid4(), uuid4()
     long_count = MAX_UNPLACED_ROWS + 1
     new = NewWaitingCommand(StoredCommand(b""))
-    with UnitOfWork(database, COMPONENT) as unit:
-        unit.waiting.put_first(new, list_with_line, LONG_AGO, Reason.LOCK)
+    with Batch(database, COMPONENT) as batch:
+        batch.waiting.put_first(new, list_with_line, LONG_AGO, Reason.LOCK)
         keys = [short_list, *[long_list] * long_count, short_list, list_with_line]
         for seconds, key in enumerate(keys, start=1):
             due_at = LONG_AGO + timedelta(seconds=seconds)
-            unit.waiting.append_at(new, key, due_at, Reason.ATTEMPT)
-        unit.commit()
+            batch.waiting.append_at(new, key, due_at, Reason.ATTEMPT)
+        batch.commit()
 
     first_in_line, *dated = commands.due_rows(database.now(), 100)
 
@@ -157,14 +157,14 @@ LINES = UUID(int=1), UUID(int=2)
 
 def stand(database: Database, line: UUID, *reasons: str, component: str = COMPONENT) -> None:
     """Add commands to a line; each is named by its place, and none is due."""
-    with UnitOfWork(database, component) as unit:
+    with Batch(database, component) as batch:
         for place, reason in enumerate(reasons):
             new = NewWaitingCommand(StoredCommand(f"{line.int}.{place}".encode()))
             if reason == Reason.TURN:
-                unit.waiting.append(new, line)
+                batch.waiting.append(new, line)
             else:
-                unit.waiting.put_first(new, line, database.now() + timedelta(hours=1), reason)
-        unit.commit()
+                batch.waiting.put_first(new, line, database.now() + timedelta(hours=1), reason)
+        batch.commit()
 
 
 def test_the_first_command_of_each_line_is_made_due(database, commands):

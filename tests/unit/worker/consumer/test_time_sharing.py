@@ -55,15 +55,15 @@ def test_a_new_command_comes_behind_a_date_for_which_a_batch_had_no_room(harness
     harness.deliver(update(thing, "dated"), headers=IN_AN_HOUR)
     harness.go_on(fine)
     harness.make_all_due()
-    with harness.component.unit_of_work() as unit:
+    with harness.component.open_batch() as batch:
         for _ in range(2):
-            unit.waiting.append_at(
+            batch.waiting.append_at(
                 NewWaitingCommand(StoredCommand(b" " * MAX_QUERY_PAGE_BYTES)),
                 None,
                 LONG_AGO,
                 Reason.ATTEMPT,
             )
-        unit.commit()
+        batch.commit()
     harness.deliver(update(thing, "new"))
     harness.go_on(fine)
     assert [row["value"] for row in rows(database, things)] == ["new"]

@@ -8,10 +8,10 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite
 from persistence.tables import dead_letters, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -41,14 +41,14 @@ class ConsumerPair:
     def both_apply(self, type: str, content: dict[str, Any]) -> None:
         """Let both have a delivery; the second takes it while the first is about to write."""
         received = read(type, content)
-        write = UnitOfWork.write
+        write = Batch.write
 
-        def after_the_other(unit: UnitOfWork) -> None:
-            with patch.object(UnitOfWork, "write", write):
+        def after_the_other(batch: Batch) -> None:
+            with patch.object(Batch, "write", write):
                 self.endings = [self.two.apply([received]).counts]
-            write(unit)
+            write(batch)
 
-        with patch.object(UnitOfWork, "write", after_the_other), pytest.raises(ConcurrentWrite):
+        with patch.object(Batch, "write", after_the_other), pytest.raises(ConcurrentWrite):
             self.one.apply([received])
         self.endings.append(self.one.apply([received]).counts)  # as the consumer does then
 
@@ -96,15 +96,15 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
     consumers.one.apply([read(CREATE, create())])
     make_due(consumers.database)
     due = read_due(consumers.database)
-    write = UnitOfWork.write
+    write = Batch.write
 
-    def after_the_other(unit: UnitOfWork) -> None:
-        with patch.object(UnitOfWork, "write", write):
+    def after_the_other(batch: Batch) -> None:
+        with patch.object(Batch, "write", write):
             skipped = consumers.two.apply(due, LockPolicy(waits_for_aggregates=False))
         assert (skipped.counts, skipped.skipped_rows) == ({}, due)
-        write(unit)
+        write(batch)
 
-    with patch.object(UnitOfWork, "write", after_the_other):
+    with patch.object(Batch, "write", after_the_other):
         assert consumers.one.apply(due).counts == {"applied": 1}
     assert consumers.two.apply(due).counts == {}, "its row is gone"
     assert len(rows(consumers.database, things)) == len(rows(consumers.database, outbox)) == 1

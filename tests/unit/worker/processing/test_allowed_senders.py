@@ -311,11 +311,11 @@ def test_a_refused_cancellation_is_not_replayed(harness):
 def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(harness):
     """An older release did not know the command, and has kept it."""
     wish = read("SendSnapshot", {"command_id": str(uuid4())}, user_id="stranger", reply_to="r")
-    with harness.component.unit_of_work() as unit:
-        unit.dead_letters.add(
+    with harness.component.open_batch() as batch:
+        batch.dead_letters.add(
             build_dead_letter(wish, "unknown-type", "There is no command 'SendSnapshot'.")
         )
-        unit.commit()
+        batch.commit()
     with pytest.raises(NotReplayable, match="ALLOWED_SENDERS"):
         replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
 

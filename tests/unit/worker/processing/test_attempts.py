@@ -9,10 +9,10 @@ import pytest
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import dead_letters, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.sample.thing_table import things
 from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting
@@ -223,7 +223,7 @@ def test_attempts_are_counted(harness):
 
 def test_the_row_stays_until_its_attempt_has_ended(harness):
     waiting(harness)
-    with patch.object(UnitOfWork, "write", unwritable), pytest.raises(DatabaseUnavailable):
+    with patch.object(Batch, "write", unwritable), pytest.raises(DatabaseUnavailable):
         harness.apply(harness.next_attempt())
     assert harness.apply(harness.next_attempt()) == {"applied": 1}
     assert rows(harness.database, retries) == []

@@ -6,7 +6,6 @@ from contextvars import ContextVar
 from dataclasses import replace
 from datetime import timedelta
 from decimal import Decimal, localcontext
-from functools import lru_cache
 from importlib import import_module
 from weakref import WeakKeyDictionary
 
@@ -15,7 +14,7 @@ from sqlalchemy import event, text
 from structlog.testing import capture_logs
 
 from domain.follow_ups import FollowUp
-from persistence.unit_of_work import begin_next_segment
+from persistence.batches.segment import Segment
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.databases import on_both, sqlite_by_default
@@ -270,18 +269,18 @@ def test_a_factory_can_add_a_hook_to_the_connection(database):
 
 
 def test_factories_that_share_a_cache_are_all_called_for_a_new_segment(migrated_sqlite_url):
-    subscribers = lru_cache(lambda unit: [])
+    subscribers = {}
 
     def subscribing(name):
-        return lambda unit: subscribers(unit).append(name) or print
+        return lambda unit: subscribers.setdefault(unit, []).append(name) or print
 
     entry = replace(THING, listeners=(subscribing("first"), subscribing("second")))
     component = compose(settings(migrated_sqlite_url), [entry])
-    with component.database, component.unit_of_work() as unit:
-        dispatcher = component.handlers(unit)
-        later_unit = begin_next_segment(unit)
-        dispatcher.begin_segment(later_unit)
-    assert subscribers(later_unit) == ["first", "second"]
+    with component.database, component.open_batch() as batch:
+        dispatcher = component.handlers(batch)
+        batch.begin_next_segment(Segment)
+        dispatcher.begin_segment()
+    assert list(subscribers.values()) == [["first", "second"], ["first", "second"]]
 
 
 def test_a_kept_repository_can_schedule_follow_ups_in_a_later_segment(database):

@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.tables import retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.batch_harness import BatchHarness, copy, waiting
 from tests.support.component import rows
@@ -49,11 +49,11 @@ def test_a_row_that_is_brought_back_is_not_overtaken(harness):
 def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(harness):
     received = waiting(harness)
     stray = received.message.to_stored_command(**{"retry-attempt": 1})
-    with UnitOfWork(harness.database, "tests") as unit:
-        unit.waiting.append_at(
+    with Batch(harness.database, "tests") as batch:
+        batch.waiting.append_at(
             NewWaitingCommand(stray, received.command_id, 1), None, LONG_AGO, Reason.ATTEMPT
         )
-        unit.commit()
+        batch.commit()
     assert harness.apply(*read_due(harness.database)) == {"duplicate": 1}
     assert [row["attempt"] for row in rows(harness.database, retries)] == [2]
 

@@ -8,10 +8,10 @@ import pytest
 from structlog.testing import capture_logs
 
 from domain.messages import Command
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.tables import outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from tests.support.batch_harness import BatchHarness, Bug, failing, unwritable
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -109,7 +109,7 @@ def test_what_is_not_committed_is_not_said(harness):
     harness.sabotage(failing("bug"))
     with (
         capture_logs() as logs,
-        patch.object(UnitOfWork, "write", unwritable),
+        patch.object(Batch, "write", unwritable),
         pytest.raises(DatabaseUnavailable),
     ):
         harness.apply(received)

@@ -10,9 +10,9 @@ from sqlalchemy import event
 
 from domain.ids import derive_command_id, is_derived_command_id
 from domain.messages import CancelCommand
+from persistence.batches.batch import Batch
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from tests.sample import scripted
 from tests.sample.scripted import Part, Remind, Sign, Write
 from tests.support.batch_harness import unwritable
@@ -138,7 +138,7 @@ def test_a_cause_that_is_refused_within_its_savepoint_leaves_no_follow_up(notes)
 
 
 def test_a_batch_that_is_not_committed_leaves_no_follow_up(notes, monkeypatch):
-    monkeypatch.setattr(UnitOfWork, "commit", unwritable)
+    monkeypatch.setattr(Batch, "commit", unwritable)
     with pytest.raises(DatabaseUnavailable):
         notes.apply(notes.cause(notes.remind()))
     assert (notes.waiting(), notes.inbox()) == ([], {})

@@ -165,9 +165,9 @@ def test_nothing_of_a_body_is_ever_logged(failing, parts):
         make_due(parts.database)
         processor.apply(read_due(parts.database))
         event = OutgoingMessage("thing.Updated", CONTENT, "m", "c", 0, {})
-        with parts.unit_of_work() as unit:
-            unit.outbox.add(event, aggregate_id=thing_id)
-            unit.commit()
+        with parts.open_batch() as batch:
+            batch.outbox.add(event, aggregate_id=thing_id)
+            batch.commit()
         with RelaySession(parts.database, "tests") as session:
             for row in session.read_oldest(100):
                 give_up_message(parts, row, "event", "why")

@@ -5,12 +5,12 @@ from uuid import uuid4
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     DatabaseUnavailable,
 )
 from persistence.tables import dead_letters, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import crash_counts
 from tests.sample.thing_table import things
 from tests.support.component import rows
@@ -79,7 +79,7 @@ def test_a_start_is_counted_until_the_process_has_survived_it(harness, monkeypat
         (row,) = rows(harness.component.database, retries)
         return row["starts"], row["due_at"] > harness.component.database.now()
 
-    def write(unit: UnitOfWork) -> None:
+    def write(batch: Batch) -> None:
         raise DatabaseUnavailable("gone")
 
     def look_and_survive(processor: Processor) -> None:
@@ -90,7 +90,7 @@ def test_a_start_is_counted_until_the_process_has_survived_it(harness, monkeypat
     survive = Processor.lower_crash_counts
     harness.settle(1, objecting(REFUSED, 1))
     harness.make_all_due(starts)
-    monkeypatch.setattr(UnitOfWork, "write", write)
+    monkeypatch.setattr(Batch, "write", write)
     monkeypatch.setattr(Processor, "lower_crash_counts", look_and_survive)
     with pytest.raises(DatabaseUnavailable):
         harness.go_on(fine)
@@ -110,7 +110,7 @@ def test_a_start_that_an_outage_has_left_is_taken_for_no_death(harness, monkeypa
     harness.make_all_due(starts=harness.component.settings.max_attempts - 1)
     with monkeypatch.context() as outage:
         outage.setattr(crash_counts, "_add_to_counts", only_raise)
-        outage.setattr(UnitOfWork, "write", Mock(side_effect=DatabaseUnavailable("gone")))
+        outage.setattr(Batch, "write", Mock(side_effect=DatabaseUnavailable("gone")))
         with pytest.raises(DatabaseUnavailable):
             harness.go_on(fine)
     harness.make_all_due(starts=harness.component.settings.max_attempts)  # as it is, but due

@@ -35,9 +35,9 @@ def parts(database: Database) -> Component:
 
 def stored(parts: Component, **to: Any) -> OutboxRow:
     """Put the event into the outbox and read it as the relay does."""
-    with parts.unit_of_work() as unit:
-        unit.outbox.add(EVENT, **to)
-        unit.commit()
+    with parts.open_batch() as batch:
+        batch.outbox.add(EVENT, **to)
+        batch.commit()
     with RelaySession(parts.database, parts.settings.component_name) as session:
         (row,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     return row

@@ -5,8 +5,8 @@ from unittest.mock import patch
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.unit_of_work import UnitOfWork
 from tests.support.batch_harness import unwritable
 from worker.tasks.attempt import FinishedAttempt, Succeeded
 from worker.tasks.result_buffer import (
@@ -39,7 +39,7 @@ def test_a_result_stays_through_an_outage_and_is_reported_once_it_is_committed(h
     buffer = ResultBuffer(harness.component, reporter, report_alive=lambda: None)
     task = harness.claim()
     buffer.add([FinishedAttempt(task, Succeeded([]))])
-    with patch.object(UnitOfWork, "commit", unwritable), pytest.raises(DatabaseUnavailable):
+    with patch.object(Batch, "commit", unwritable), pytest.raises(DatabaseUnavailable):
         buffer.record_all()
     assert (buffer.tasks, states) == ([task], [])
 

@@ -31,11 +31,11 @@ class Threads:
 
 def test_a_busy_class_does_not_disturb_the_order_of_another(database, monkeypatch):
     parts = component(database)
-    with parts.unit_of_work() as unit:
+    with parts.open_batch() as batch:
         for number, task_type in enumerate(["fast"] * 10 + ["a", "b"] * 3):
             task = NewWaitingCommand(StoredCommand(b"{}", {"type": task_type}), uuid4(), 1)
-            unit.waiting.schedule_task(task, unit.now() - timedelta(seconds=100 - number))
-        unit.commit()
+            batch.waiting.schedule_task(task, batch.now() - timedelta(seconds=100 - number))
+        batch.commit()
     clock = SimpleNamespace(now=0.0)
     monkeypatch.setattr(starter, "monotonic", lambda: clock.now)
     fast, slow = Threads(1), Threads(1)
@@ -64,10 +64,10 @@ def test_announced_tasks_put_off_the_look_for_others_only_until_it_is_due(databa
     tasks.start_due_tasks(inf)
 
     def store(task_type):
-        with parts.unit_of_work() as unit:
+        with parts.open_batch() as batch:
             task = NewWaitingCommand(StoredCommand(b"{}", {"type": task_type}), uuid4(), 1)
-            unit.waiting.schedule_task(task, unit.now())
-            unit.commit()
+            batch.waiting.schedule_task(task, batch.now())
+            batch.commit()
 
     store("silent")
     for _ in range(2):

@@ -9,12 +9,12 @@ from uuid import uuid4
 
 import pytest
 
+from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     LockTimeout,
 )
 from persistence.tables import retries
-from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing import UpdateValue
 from tests.sample.thing_table import things
 from tests.support.component import rows
@@ -216,13 +216,13 @@ def test_the_wait_for_a_busy_row_does_not_prolong_the_long_waits_of_all_batches(
 
 
 def test_a_commit_that_queues_does_not_make_batches_smaller(harness, monkeypatch):
-    now, commit = [0.0], UnitOfWork.commit
+    now, commit = [0.0], Batch.commit
 
-    def commit_after_a_second(unit):
+    def commit_after_a_second(batch):
         now[0] += 1
-        commit(unit)
+        commit(batch)
 
-    monkeypatch.setattr(UnitOfWork, "commit", commit_after_a_second)
+    monkeypatch.setattr(Batch, "commit", commit_after_a_second)
     for module in (batcher, transaction):
         monkeypatch.setattr(module, "monotonic", lambda: now[0])
     harness.sizer = BatchSizer(10, target_seconds=0.2)

@@ -9,6 +9,7 @@ import psycopg
 import pytest
 from sqlalchemy import event, exc
 
+from persistence.batches.batch import Batch
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, DeadLetter
@@ -25,7 +26,6 @@ from persistence.inbox.store import InboxEntry
 from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.backends import TEST_COMPONENT_NAME
@@ -44,9 +44,9 @@ NOW = datetime.now(UTC)
 
 
 @pytest.fixture
-def unit(database: Database) -> Iterator[UnitOfWork]:
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        yield unit
+def batch(database: Database) -> Iterator[Batch]:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        yield batch
 
 
 @pytest.fixture
@@ -67,63 +67,63 @@ def entry(command_id: UUID, status: str = APPLIED, attempt: int = 1, **other: An
 
 
 def record(database: Database, *entries: InboxEntry) -> None:
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         for one in entries:
-            unit.inbox.record(one)
-        unit.commit()
+            batch.inbox.record(one)
+        batch.commit()
 
 
-def test_a_command_nobody_recorded_is_not_known(unit):
-    unit.inbox.read([command_id := uuid4()])
-    assert unit.inbox.get(command_id) is None
+def test_a_command_nobody_recorded_is_not_known(batch):
+    batch.inbox.read([command_id := uuid4()])
+    assert batch.inbox.get(command_id) is None
 
 
-def test_a_recorded_command_is_known_at_once(unit):
-    unit.inbox.record(recorded := entry(uuid4()))
-    assert unit.inbox.get(recorded.command_id) == recorded
+def test_a_recorded_command_is_known_at_once(batch):
+    batch.inbox.record(recorded := entry(uuid4()))
+    assert batch.inbox.get(recorded.command_id) == recorded
 
 
-def test_a_recorded_command_is_known_to_later_units(database, unit):
+def test_a_recorded_command_is_known_to_later_batches(database, batch):
     record(database, recorded := entry(uuid4(), outcome=EVENT))
-    unit.inbox.read([recorded.command_id])
-    assert unit.inbox.get(recorded.command_id) == recorded._replace(outcome=None)
+    batch.inbox.read([recorded.command_id])
+    assert batch.inbox.get(recorded.command_id) == recorded._replace(outcome=None)
 
 
 def test_the_outcome_of_a_known_command_is_read_when_somebody_asks_and_then_once(
-    database, unit, statements
+    database, batch, statements
 ):
     record(database, recorded := entry(uuid4(), outcome=EVENT), neighbour := entry(uuid4()))
-    unit.inbox.read([recorded.command_id, neighbour.command_id])
+    batch.inbox.read([recorded.command_id, neighbour.command_id])
     statements.clear()
-    outcomes = [unit.inbox.outcome(unit.inbox.get(recorded.command_id)) for _ in range(3)]
+    outcomes = [batch.inbox.outcome(batch.inbox.get(recorded.command_id)) for _ in range(3)]
     assert outcomes == [EVENT] * 3
     assert len(statements) == 1
 
 
-def test_the_outcome_of_what_was_recorded_in_this_unit_is_not_read(unit, statements):
-    unit.inbox.record(recorded := entry(uuid4(), outcome=EVENT))
-    unit.inbox.record(waiting := entry(uuid4(), RETRYING))
-    assert [unit.inbox.outcome(one) for one in (recorded, waiting)] == [EVENT, None]
+def test_the_outcome_of_what_was_recorded_in_this_batch_is_not_read(batch, statements):
+    batch.inbox.record(recorded := entry(uuid4(), outcome=EVENT))
+    batch.inbox.record(waiting := entry(uuid4(), RETRYING))
+    assert [batch.inbox.outcome(one) for one in (recorded, waiting)] == [EVENT, None]
     assert statements == []
 
 
 @pytest.mark.parametrize("change", [{"status": RETRYING}, {"attempt": 2}, None])
 def test_an_outcome_is_only_told_of_an_entry_that_is_still_as_it_was_read(postgresql, change):
     record(postgresql, failed := entry(uuid4(), FAILED, outcome=EVENT))
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        unit.inbox.read([failed.command_id])
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        batch.inbox.read([failed.command_id])
         with postgresql.engine.begin() as connection:
             connection.execute(inbox.update().values(change) if change else inbox.delete())
         with pytest.raises(ConcurrentWrite):
-            unit.inbox.outcome(unit.inbox.get(failed.command_id))
+            batch.inbox.outcome(batch.inbox.get(failed.command_id))
 
 
 def test_a_known_command_is_replaced(database):
     record(database, waiting := entry(uuid4(), RETRYING, 2))
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.inbox.read([waiting.command_id])
-        unit.inbox.record(entry(waiting.command_id, APPLIED, 2))
-        unit.commit()
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.inbox.read([waiting.command_id])
+        batch.inbox.record(entry(waiting.command_id, APPLIED, 2))
+        batch.commit()
     (row,) = rows(database, inbox)
     assert (row["status"], row["attempt"]) == ("applied", 2)
 
@@ -133,11 +133,11 @@ def test_only_who_read_an_entry_as_it_still_is_may_change_it(postgresql, change)
     record(postgresql, waiting := entry(uuid4(), RETRYING, 2), neighbour := entry(uuid4()))
     other = Database(postgresql.url.render_as_string(hide_password=False))
     with (
-        UnitOfWork(postgresql, TEST_COMPONENT_NAME) as slow,
-        UnitOfWork(other, TEST_COMPONENT_NAME) as fast,
+        Batch(postgresql, TEST_COMPONENT_NAME) as slow,
+        Batch(other, TEST_COMPONENT_NAME) as fast,
     ):
-        for unit in (slow, fast):
-            unit.inbox.read([waiting.command_id, neighbour.command_id])
+        for batch in (slow, fast):
+            batch.inbox.read([waiting.command_id, neighbour.command_id])
         fast.inbox.record(entry(waiting.command_id, *change))
         fast.commit()
         slow.inbox.record(entry(waiting.command_id, APPLIED, 2))
@@ -153,16 +153,16 @@ def test_only_who_read_an_entry_as_it_still_is_may_change_it(postgresql, change)
 
 def test_an_entry_that_was_forgotten_meanwhile_is_not_changed(postgresql):
     record(postgresql, failed := entry(uuid4(), FAILED))
-    with UnitOfWork(postgresql, TEST_COMPONENT_NAME) as unit:
-        unit.inbox.read([failed.command_id])
+    with Batch(postgresql, TEST_COMPONENT_NAME) as batch:
+        batch.inbox.read([failed.command_id])
         with postgresql.engine.begin() as connection:
             assert connection.execute(inbox.delete()).rowcount == 1
-        unit.inbox.record(entry(failed.command_id, RETRYING, 2))
+        batch.inbox.record(entry(failed.command_id, RETRYING, 2))
         with pytest.raises(ConcurrentWrite):
-            unit.commit()
+            batch.commit()
 
 
-def test_a_command_recorded_twice_in_one_unit_is_one_row(database):
+def test_a_command_recorded_twice_in_one_batch_is_one_row(database):
     command_id = uuid4()
     record(database, entry(command_id, RETRYING, 2), entry(command_id, APPLIED, 3))
     (row,) = rows(database, inbox)
@@ -175,40 +175,40 @@ def test_the_inbox_says_when_it_was_recorded(database):
     assert before <= rows(database, inbox)[0]["recorded_at"] <= database.now()
 
 
-def test_a_status_that_does_not_exist_is_refused(unit):
-    unit.inbox.record(entry(uuid4(), "perhaps"))
+def test_a_status_that_does_not_exist_is_refused(batch):
+    batch.inbox.record(entry(uuid4(), "perhaps"))
     with pytest.raises(StatementRefused):
-        unit.commit()
+        batch.commit()
 
 
-def test_two_units_that_record_the_same_command_collide(database, unit):
-    unit.inbox.record(recorded := entry(uuid4()))
+def test_two_batches_that_record_the_same_command_collide(database, batch):
+    batch.inbox.record(recorded := entry(uuid4()))
     record(database, recorded)
     with pytest.raises(ConcurrentWrite):
-        unit.commit()
+        batch.commit()
 
 
-def test_after_a_collision_nothing_is_there(database, unit):
-    unit.inbox.record(recorded := entry(uuid4()))
-    unit.outbox.add(EVENT)
+def test_after_a_collision_nothing_is_there(database, batch):
+    batch.inbox.record(recorded := entry(uuid4()))
+    batch.outbox.add(EVENT)
     record(database, recorded)
     with pytest.raises(ConcurrentWrite):
-        unit.commit()
-    unit.__exit__(None, None, None)
+        batch.commit()
+    batch.__exit__(None, None, None)
     assert rows(database, outbox) == []
 
 
-def test_messages_are_numbered_in_the_order_they_were_added(database, unit):
+def test_messages_are_numbered_in_the_order_they_were_added(database, batch):
     for reply_to in ("1", "2", "3"):
-        unit.outbox.add(EVENT, reply_to=reply_to)
-    unit.commit()
+        batch.outbox.add(EVENT, reply_to=reply_to)
+    batch.commit()
     assert [row["reply_to"] for row in rows(database, outbox)] == ["1", "2", "3"]
 
 
-def test_a_message_comes_out_as_it_was_added(database, unit):
+def test_a_message_comes_out_as_it_was_added(database, batch):
     aggregate_id = uuid4()
-    unit.outbox.add(EVENT, reply_to="sender", aggregate_id=aggregate_id)
-    unit.commit()
+    batch.outbox.add(EVENT, reply_to="sender", aggregate_id=aggregate_id)
+    batch.commit()
     with RelaySession(database, TEST_COMPONENT_NAME) as session:
         (row,) = session.read_oldest(10, "reply")
     assert (row.message, row.reply_to, row.aggregate_id) == (EVENT, "sender", aggregate_id)
@@ -216,9 +216,9 @@ def test_a_message_comes_out_as_it_was_added(database, unit):
 
 def test_ids_of_messages_are_not_given_twice(database):
     def add() -> int:
-        with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-            unit.outbox.add(EVENT)
-            unit.commit()
+        with Batch(database, TEST_COMPONENT_NAME) as batch:
+            batch.outbox.add(EVENT)
+            batch.commit()
         return rows(database, outbox)[-1]["id"]
 
     first = add()
@@ -227,23 +227,23 @@ def test_ids_of_messages_are_not_given_twice(database):
     assert add() > first
 
 
-def test_a_retry_comes_out_as_it_was_added(database, unit):
+def test_a_retry_comes_out_as_it_was_added(database, batch):
     command = StoredCommand(b"\x00\xff", {"type": "t", "headers": {"a": 1}})
-    unit.waiting.append_at(NewWaitingCommand(command), None, LONG_AGO, Reason.ATTEMPT)
-    unit.commit()
+    batch.waiting.append_at(NewWaitingCommand(command), None, LONG_AGO, Reason.ATTEMPT)
+    batch.commit()
     commands = DueCommands(database, TEST_COMPONENT_NAME)
     (due,) = commands.due_rows(database.now(), 10)
     assert commands.messages([due.row.id]) == {due.row.id: command}
 
 
-def test_the_time_of_a_retry_is_kept_in_utc(database, unit):
-    unit.waiting.append_at(
+def test_the_time_of_a_retry_is_kept_in_utc(database, batch):
+    batch.waiting.append_at(
         NewWaitingCommand(StoredCommand(b"")),
         None,
         NOW.astimezone(timezone(timedelta(hours=9))),
         Reason.ATTEMPT,
     )
-    unit.commit()
+    batch.commit()
     due_at = rows(database, retries)[0]["due_at"]
     assert (due_at, due_at.utcoffset()) == (NOW, timedelta(0))
 
@@ -254,10 +254,10 @@ def letter(**changes: Any) -> DeadLetter:
 
 
 def bury(database: Database, *letters: DeadLetter) -> None:
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
         for one in letters:
-            unit.dead_letters.add(one)
-        unit.commit()
+            batch.dead_letters.add(one)
+        batch.commit()
 
 
 def test_a_dead_letter_comes_out_as_it_was_added(database):
@@ -332,24 +332,24 @@ def test_an_unknown_number_finds_no_dead_letter(database):
 
 
 @pytest.mark.parametrize("reason", ["\ud800"])
-def test_text_that_no_database_can_hold_is_refused(unit, reason):
-    unit.dead_letters.add(letter(reason=reason))
+def test_text_that_no_database_can_hold_is_refused(batch, reason):
+    batch.dead_letters.add(letter(reason=reason))
     with pytest.raises(StatementRefused):
-        unit.commit()
+        batch.commit()
 
 
-def test_a_number_that_no_database_can_hold_is_refused(unit):
-    unit.inbox.record(entry(uuid4(), attempt=2**70))
+def test_a_number_that_no_database_can_hold_is_refused(batch):
+    batch.inbox.record(entry(uuid4(), attempt=2**70))
     with pytest.raises(StatementRefused):
-        unit.commit()
+        batch.commit()
 
 
 @pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
-def test_a_value_that_is_none_of_its_column_is_refused(unit, number):
+def test_a_value_that_is_none_of_its_column_is_refused(batch, number):
     for _ in range(number):
-        unit.outbox.add(EVENT._replace(headers={"id": b""}))
+        batch.outbox.add(EVENT._replace(headers={"id": b""}))
     with pytest.raises(StatementRefused, match=r"not JSON serial|bytes is not JSON"):
-        unit.commit()
+        batch.commit()
 
 
 class OtherUUID(UUID):
@@ -357,39 +357,39 @@ class OtherUUID(UUID):
 
 
 @pytest.mark.parametrize("number", [1, MIN_ROWS_FOR_COPY])
-def test_ids_of_another_class_are_kept(database, unit, number):
+def test_ids_of_another_class_are_kept(database, batch, number):
     ids = {OtherUUID(int=uuid4().int) for _ in range(number)}
     for command_id in ids:
-        unit.inbox.record(entry(command_id))
-    unit.commit()
+        batch.inbox.record(entry(command_id))
+    batch.commit()
     assert {row["command_id"] for row in rows(database, inbox)} == ids
 
 
-def test_everything_is_committed_together(database, unit):
-    unit.inbox.record(entry(uuid4()))
-    unit.outbox.add(EVENT)
-    unit.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
-    unit.dead_letters.add(letter())
-    unit.commit()
+def test_everything_is_committed_together(database, batch):
+    batch.inbox.record(entry(uuid4()))
+    batch.outbox.add(EVENT)
+    batch.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
+    batch.dead_letters.add(letter())
+    batch.commit()
     tables = (inbox, outbox, retries, dead_letters)
     assert [len(rows(database, table)) for table in tables] == [1, 1, 1, 1]
 
 
-def test_one_refused_row_keeps_everything_else_away(database, unit):
-    unit.inbox.record(entry(uuid4()))
-    unit.outbox.add(EVENT)
-    unit.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
-    unit.dead_letters.add(letter(reason="\ud800"))
+def test_one_refused_row_keeps_everything_else_away(database, batch):
+    batch.inbox.record(entry(uuid4()))
+    batch.outbox.add(EVENT)
+    batch.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
+    batch.dead_letters.add(letter(reason="\ud800"))
     with pytest.raises(StatementRefused):
-        unit.commit()
-    unit.__exit__(None, None, None)
+        batch.commit()
+    batch.__exit__(None, None, None)
     tables = (inbox, outbox, retries, dead_letters)
     assert [len(rows(database, table)) for table in tables] == [0, 0, 0, 0]
 
 
-def test_json_in_the_tables_is_json(database, unit):
-    unit.outbox.add(EVENT)
-    unit.commit()
+def test_json_in_the_tables_is_json(database, batch):
+    batch.outbox.add(EVENT)
+    batch.commit()
     assert rows(database, outbox)[0]["headers"] == EVENT.headers
 
 
@@ -398,28 +398,28 @@ def test_json_in_the_tables_is_json(database, unit):
 
 def test_a_command_that_another_component_knows_is_not_known(database):
     record(database, recorded := entry(uuid4()))
-    with UnitOfWork(database, "another") as unit:
-        unit.inbox.read([recorded.command_id])
-        assert unit.inbox.get(recorded.command_id) is None
+    with Batch(database, "another") as batch:
+        batch.inbox.read([recorded.command_id])
+        assert batch.inbox.get(recorded.command_id) is None
 
 
 def test_two_components_may_know_the_same_command(database):
     record(database, recorded := entry(uuid4()))
-    with UnitOfWork(database, "another") as unit:
-        unit.inbox.record(recorded)
-        unit.commit()
+    with Batch(database, "another") as batch:
+        batch.inbox.record(recorded)
+        batch.commit()
     assert {row["component"] for row in rows(database, inbox)} == {TEST_COMPONENT_NAME, "another"}
 
 
 def test_a_command_is_replaced_for_its_own_component_only(database):
     record(database, waiting := entry(uuid4(), RETRYING, 2))
-    with UnitOfWork(database, "another") as unit:
-        unit.inbox.record(waiting)
-        unit.commit()
-    with UnitOfWork(database, "another") as unit:
-        unit.inbox.read([waiting.command_id])
-        unit.inbox.record(entry(waiting.command_id, APPLIED, 2))
-        unit.commit()
+    with Batch(database, "another") as batch:
+        batch.inbox.record(waiting)
+        batch.commit()
+    with Batch(database, "another") as batch:
+        batch.inbox.read([waiting.command_id])
+        batch.inbox.record(entry(waiting.command_id, APPLIED, 2))
+        batch.commit()
     found = {row["component"]: row["status"] for row in rows(database, inbox)}
     assert found == {TEST_COMPONENT_NAME: "retrying", "another": "applied"}
 
@@ -438,23 +438,23 @@ def test_a_dead_letter_of_another_component_is_not_found(database):
 def test_what_is_recorded_has_the_database_s_time(database, monkeypatch):
     told = datetime(2026, 1, 2, tzinfo=UTC)
     monkeypatch.setattr(database, "now", lambda: told)
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
-        assert unit.now() == told
-        unit.commit()
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
+        assert batch.now() == told
+        batch.commit()
     assert [row["recorded_at"] for row in rows(database, inbox)] == [told]
 
 
 def leave(database: Database, monkeypatch: pytest.MonkeyPatch, error: BaseException | None) -> None:
-    """Leave a unit of work whose session cannot be closed, with an error under way or without."""
+    """Leave a batch whose session cannot be closed, with an error under way or without."""
 
     def refuse() -> None:
         cause = psycopg.OperationalError("the connection is lost")
         raise exc.OperationalError("ROLLBACK", {}, cause)
 
-    with UnitOfWork(database, TEST_COMPONENT_NAME) as unit:
-        unit.inbox.read([uuid4()])
-        monkeypatch.setattr(unit._transaction.connection, "close", refuse)
+    with Batch(database, TEST_COMPONENT_NAME) as batch:
+        batch.inbox.read([uuid4()])
+        monkeypatch.setattr(batch.transaction.connection, "close", refuse)
         if error:
             raise error
 
