@@ -29,8 +29,8 @@ from worker.processing.locks.lock_policy import (
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.locks.service_locks import split_at_limit
 from worker.processing.mistakes import MistakeReporter
+from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
-from worker.processing.settlement import Observer
 from worker.processing.transaction import (
     BatchResult,
     BatchTransaction,

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Protocol
 from uuid import UUID
 
 from domain.exceptions import DomainError
@@ -64,6 +64,19 @@ class EncodedEvents(NamedTuple):
     events: Sequence[SavedEvent]
     messages: Sequence[Sequence[OutgoingMessage]]
     outcome: OutgoingMessage
+
+
+class Observer(Protocol):
+    """Learns how a command ends, before that is recorded. An exception rolls the batch back."""
+
+    def applied(self, events: list[Event]) -> None:
+        """Take the events that a command's handler has returned, with its outcome first."""
+
+    def refused(self, error: DomainError | Undecodable) -> None:
+        """Take the reason why a command is rejected, or becomes a dead letter at once."""
+
+    def failed(self, error: Exception) -> None:
+        """Take the exception that has ended an attempt."""
 
 
 class Recorder:

@@ -27,19 +27,23 @@ from worker.processing.decisions import (
     decide_command,
 )
 from worker.processing.decoding import DecodedMessage, MessageBatch
+from worker.processing.failing import Failures
 from worker.processing.locks.busy_rows import wait_for_busy_row, watch_holders
 from worker.processing.locks.lock_policy import (
     LockPolicy,
 )
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.locks.service_locks import ServiceLocks
-from worker.processing.log_lines import command_log_line
+from worker.processing.log_lines import FailureLog, command_log_line
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder
+from worker.processing.recorder import Observer, Recorder
 from worker.processing.repetition import Plan, Planner, Segmenter
-from worker.processing.settlement import Observer, Settlement
+from worker.processing.running import Runner
+from worker.processing.settlement import Settlement
 from worker.processing.translation import replaces_failed_event
 from worker.processing.wait_lists import WaitLists, wait_list_key
+from worker.processing.waiting import Waits
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logs.error_records import FailedAttempt
 from worker.runtime.logs.logger import log
@@ -146,7 +150,7 @@ class Shared:
 
 
 class BatchTransaction:
-    """One batch in one batch. Call each of its five steps once, in their order.
+    """The transaction of one batch. Call each of its five steps once, in their order.
 
     Args:
         shared: What outlives the transaction.
@@ -179,6 +183,7 @@ class BatchTransaction:
         self._blocked_duplicates: MessageBatch = ()
         self._settled: list[tuple[DecodedMessage, CommandResult]] = []
         self._waited_seconds = 0.0
+        self._failure_log = FailureLog(shared.component)
         self._service_locks: ServiceLocks | None = None
 
     def lock(self) -> None:
@@ -210,16 +215,7 @@ class BatchTransaction:
     def settle(self) -> None:
         """Decide about each command and carry that out, as far as the batch's limits allow."""
         activity = self._shared.activity
-        self._settlement = Settlement(
-            self._batch,
-            self._component,
-            self._dispatcher,
-            self._wait_lists,
-            self._context.now,
-            activity,
-            self._observer,
-            self._service_locks,
-        )
+        self._settlement = self._create_settlement()
         segmenter = self._divide()
         is_logged = self._observer is None and log.is_enabled_for(DEBUG)
         with showing_commands(self._component, activity, self._items):
@@ -241,9 +237,9 @@ class BatchTransaction:
     def write(self) -> None:
         """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
         self._batch.incoming.delete(item.incoming.id for item, _ in self._settled if item.incoming)
-        with self._settlement.checking_follow_up_ids():
+        with self._settlement.runner.checking_follow_up_ids():
             self._batch.write()
-        if self._settlement.met_lock:
+        if self._settlement.waits.met_lock:
             self._shared.activity.note_lock_wait(self._locked_at)
 
     def commit(self) -> BatchResult:
@@ -261,8 +257,8 @@ class BatchTransaction:
             blocked_duplicates=self._blocked_duplicates,
             joined_ready_lists=self._wait_lists.joined_ready_lists,
             next_due_at=self._batch.waiting.next_due_at,
-            met_long_lock=self._settlement.met_long_lock,
-            left_to_other_shards=self._settlement.left_to_other_shards,
+            met_long_lock=self._settlement.waits.met_long_lock,
+            left_to_other_shards=self._settlement.runner.left_to_other_shards,
             waited_seconds=self._waited_seconds,
         )
 
@@ -318,6 +314,20 @@ class BatchTransaction:
 
     # Parts of `settle`
 
+    def _create_settlement(self) -> Settlement:
+        batch, component, activity = self._batch, self._component, self._shared.activity
+        recorder = Recorder(batch, component)
+        runner = Runner(
+            batch, component, self._dispatcher, recorder, self._service_locks, self._observer
+        )
+        failures = Failures(
+            batch, component, recorder, self._wait_lists, self._failure_log, activity
+        )
+        waits = Waits(
+            batch, recorder, self._wait_lists, self._failure_log, activity, self._service_locks
+        )
+        return Settlement(batch, recorder, runner, failures, waits, self._observer)
+
     def _divide(self) -> Segmenter | None:
         """Prepare the segments, if several handlers may run."""
         mode = self._mode
@@ -333,7 +343,7 @@ class BatchTransaction:
     def _within_limits(self) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
         shared = self._shared
-        errors = self._settlement.failure_log.errors
+        errors = self._failure_log.errors
         deadline = monotonic() + shared.max_seconds
         for item in self._items:
             shared.heartbeat()
@@ -381,7 +391,7 @@ class BatchTransaction:
             if item.row and result != RETRYING:
                 shared.locked_commands.forget(item.command_id)
         row_ids = {item.row.id for item, _ in self._settled if item.row}
-        shared.activity.crash_counts.forget(row_ids - self._settlement.kept_row_ids)
+        shared.activity.crash_counts.forget(row_ids - self._settlement.waits.kept_row_ids)
         needed_light = (
             self._batch.needed_savepoints and self._batch.segment.savepoints is Savepoints.LIGHT
         )
@@ -389,9 +399,9 @@ class BatchTransaction:
 
     def _report_commit(self) -> None:
         """Write the log lines and warnings that had to wait for the commit."""
-        failure_log = self._settlement.failure_log
+        failure_log = self._failure_log
         failure_log.write()
-        self._shared.mistakes.report(self._settlement.advices)
+        self._shared.mistakes.report(self._settlement.runner.advices)
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in self._batch.lost_parts:

@@ -24,7 +24,7 @@ from worker.operations.replaying import replay_dead_letter
 from worker.processing import scheduler
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.locks import locked_commands
-from worker.processing.settlement import Settlement
+from worker.processing.running import Runner
 from worker.processing.wait_lists import WaitLists
 
 __all__ = ["empty", "sqlite_by_default"]
@@ -116,13 +116,13 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
     harness.take()
     harness.locked.clear()
 
-    def run(settlement: Settlement, command: Command, *more: Any) -> Any:
+    def run(runner: Runner, command: Command, *more: Any) -> Any:
         if str(command.command_id) == bad:
             harness.end_process()
-        return applied(settlement, command, *more)
+        return applied(runner, command, *more)
 
-    applied, deaths = Settlement._run_handler, 0
-    with patch.object(Settlement, "_run_handler", run):
+    applied, deaths = Runner._run_handler, 0
+    with patch.object(Runner, "_run_handler", run):
         while harness.waiting():
             with suppress(Crash):
                 harness.take_due()

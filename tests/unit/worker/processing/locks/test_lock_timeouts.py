@@ -32,7 +32,7 @@ from worker.consumer import batcher
 from worker.consumer.pending import BatchSizer
 from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
-from worker.processing import settlement, transaction
+from worker.processing import transaction, waiting
 from worker.processing.locks import lock_policy, locked_commands
 from worker.processing.locks.lock_policy import LOCKED_TABLE_RETRY_SECONDS
 from worker.processing.locks.locked_commands import BusyRow
@@ -91,7 +91,7 @@ def test_however_many_rows_are_locked_the_others_go_on(harness):
 def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     passed, thing, lock = [0.0], uuid4(), Dispatcher.lock
     monkeypatch.setattr(lock_policy, "monotonic", lambda: monotonic() + passed[0])
-    monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
+    monkeypatch.setattr(waiting, "LONG_LOCK_MICROSECONDS", 0)
     monkeypatch.setattr(locked_commands, "lock_retry_delay", lambda *_: 600.0)  # due only by hand
     monkeypatch.setattr(locked_commands, "WATCH_HOLDERS_AFTER_SECONDS", float("inf"))
     harness.deliver(create(thing))
