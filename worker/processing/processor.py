@@ -146,12 +146,12 @@ class Processor:
 
     def _run_transaction(self, items: MessageBatch, mode: Mode, plan: Plan) -> BatchResult:
         with self._component.open_batch(self._heartbeat) as batch:
-            transaction = BatchTransaction(self._shared, batch, items, mode, plan)
-            transaction.lock()
-            transaction.read()
-            transaction.settle()
-            transaction.write()
-            return transaction.commit()
+            transaction = BatchTransaction(self._shared, batch, mode, plan)
+            locked = transaction.lock(items)
+            read = transaction.read(locked)
+            settled = transaction.settle(read)
+            written = transaction.write(settled)
+            return transaction.commit(written)
 
     # Around the transaction
 

@@ -3,12 +3,13 @@
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence, Set
 from contextlib import AbstractContextManager, nullcontext
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property, partial
 from itertools import filterfalse
 from logging import DEBUG
 from time import monotonic
+from typing import NamedTuple
 from uuid import UUID
 
 from persistence.batches.batch import Batch
@@ -149,141 +150,178 @@ class Shared:
     max_seconds: float
 
 
+class Locked(NamedTuple):
+    """What `lock` gives to the later steps.
+
+    Attributes:
+        items: The commands whose rows are locked, or which have none.
+        skipped_rows: The waiting commands whose rows others have locked.
+        has_several: Whether the aggregates of more than one command were loaded.
+        dispatcher: The handlers.
+        service_locks: The lock timeouts of application services, if their handlers may run.
+        locked_by_others: The aggregates that were skipped.
+        locked_at: The time of `monotonic` at which the aggregates were locked.
+        waited_seconds: The time for a busy row.
+    """
+
+    items: MessageBatch
+    skipped_rows: MessageBatch
+    has_several: bool
+    dispatcher: Dispatcher
+    service_locks: ServiceLocks | None
+    locked_by_others: Set[AggregateKindAndId]
+    locked_at: float
+    waited_seconds: float
+
+
+class Read(NamedTuple):
+    """What `read` adds: the commands to settle, and the facts on which they are decided."""
+
+    locked: Locked
+    items: MessageBatch
+    blocked_duplicates: MessageBatch
+    wait_lists: WaitLists
+    context: BatchContext
+
+
+class Settled(NamedTuple):
+    """What `settle` has recorded in memory. It counts only if the batch is committed."""
+
+    result: BatchResult
+    runner: Runner
+    waits: Waits
+    failure_log: FailureLog
+    locked_at: float
+
+
 class BatchTransaction:
-    """The transaction of one batch. Call each of its five steps once, in their order.
+    """The five steps of one batch. Each takes what the one before it has returned.
 
     Args:
         shared: What outlives the transaction.
-        batch: The unit of work, in which nothing has been done yet.
-        items: The commands.
-        mode: What is done with them.
+        batch: The transaction, in which nothing has been done yet.
+        mode: What is done with the commands.
         plan: Which shortcuts their handlers take.
     """
 
-    # The steps set these for those that follow.
-    _dispatcher: Dispatcher
-    _locked_at: float
-    _wait_lists: WaitLists
-    _context: BatchContext
-    _settlement: Settlement
-
-    def __init__(
-        self, shared: Shared, batch: Batch, items: MessageBatch, mode: Mode, plan: Plan
-    ) -> None:
+    def __init__(self, shared: Shared, batch: Batch, mode: Mode, plan: Plan) -> None:
         self._shared = shared
         self._component = shared.component
         self._batch = batch
         self._mode = mode
         self._plan = plan
         self._observer = mode.observer if isinstance(mode, RunHandlers) else None
-        self._has_several = len(items) > 1
-        self._items = items  # Commands leave it if their rows cannot be locked.
-        self._locked_by_others: Set[AggregateKindAndId] = frozenset()
-        self._skipped_rows: MessageBatch = ()
-        self._blocked_duplicates: MessageBatch = ()
-        self._settled: list[tuple[DecodedMessage, CommandResult]] = []
-        self._waited_seconds = 0.0
-        self._failure_log = FailureLog(shared.component)
-        self._service_locks: ServiceLocks | None = None
 
-    def lock(self) -> None:
+    def lock(self, items: MessageBatch) -> Locked:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
+        batch = self._batch
         match self._mode:
             case RunHandlers(lock_policy=policy):
-                self._batch.segment.savepoints = self._plan.savepoints
-                self._wait_if_busy(policy)  # first, since the project's factories may take locks
-                self._prepare_services(policy)
-                self._create_handlers()
+                batch.segment.savepoints = self._plan.savepoints
+                # First, since the project's factories may take locks.
+                waited_seconds = self._wait_if_busy(items, policy)
+                service_locks = self._prepare_services(items, policy)
+                dispatcher = self._component.handlers(batch, self._shared.heartbeat)
                 if policy.timeout:
-                    self._batch.transaction.set_lock_timeout(policy.timeout)
-                self._locked_by_others = self._lock_aggregates(self._items, policy)
+                    batch.transaction.set_lock_timeout(policy.timeout)
+                locked_by_others = self._lock_aggregates(dispatcher, policy, items)
             case RecordOnly(lock_timeout=timeout):
                 if timeout:
-                    self._batch.transaction.set_lock_timeout(timeout)
-                self._create_handlers()  # They tell the versions of rejected commands.
-        self._locked_at = monotonic()
-        items, self._skipped_rows = _lock_waiting_rows(self._batch, self._items)
-        self._items = _lock_incoming_rows(self._batch, items)
+                    batch.transaction.set_lock_timeout(timeout)
+                waited_seconds = 0.0
+                service_locks = None
+                # The handlers tell the versions of rejected commands.
+                dispatcher = self._component.handlers(batch, self._shared.heartbeat)
+                locked_by_others = set()
+        locked_at = monotonic()
+        remaining, skipped_rows = _lock_waiting_rows(batch, items)
+        return Locked(
+            items=_lock_incoming_rows(batch, remaining),
+            skipped_rows=skipped_rows,
+            has_several=len(items) > 1,
+            dispatcher=dispatcher,
+            service_locks=service_locks,
+            locked_by_others=locked_by_others,
+            locked_at=locked_at,
+            waited_seconds=waited_seconds,
+        )
 
-    def read(self) -> None:
+    def read(self, locked: Locked) -> Read:
         """Read the inbox and the wait lists, which now show what the locks' holders committed."""
         now = self._batch.fix_time()
-        self._wait_lists = self._read_inbox_and_wait_lists(now)
-        self._items, self._blocked_duplicates = _lock_rows_of_duplicates(self._batch, self._items)
-        self._context = _build_context(self._component, now)
+        wait_lists = self._read_inbox_and_wait_lists(locked, now)
+        items, blocked_duplicates = _lock_rows_of_duplicates(self._batch, locked.items)
+        context = _build_context(self._component, now)
+        return Read(locked, items, blocked_duplicates, wait_lists, context)
 
-    def settle(self) -> None:
+    def settle(self, read: Read) -> Settled:
         """Decide about each command and carry that out, as far as the batch's limits allow."""
-        activity = self._shared.activity
-        self._settlement = self._create_settlement()
-        segmenter = self._divide()
-        is_logged = self._observer is None and log.is_enabled_for(DEBUG)
-        with showing_commands(self._component, activity, self._items):
-            for position, item in enumerate(self._within_limits()):
-                if segmenter:
-                    segmenter.begin_command(position)  # may write what earlier commands have done
-                with self._command_span(item):
-                    result = self._settle_command(item)
-                if segmenter:
-                    segmenter.end_command(position)
-                self._settled.append((item, result))
-                if is_logged:
-                    self._log_settled(item, result)
-        if self._service_locks:
-            self._service_locks.end()
-            self._waited_seconds += self._service_locks.waited_seconds
-        self._watch_holders()
-
-    def write(self) -> None:
-        """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
-        self._batch.incoming.delete(item.incoming.id for item, _ in self._settled if item.incoming)
-        with self._settlement.runner.checking_follow_up_ids():
-            self._batch.write()
-        if self._settlement.waits.met_lock:
-            self._shared.activity.note_lock_wait(self._locked_at)
-
-    def commit(self) -> BatchResult:
-        """Commit, unless this is a dry run, and return what has become of the commands."""
-        if not isinstance(self._mode, DryRun):
-            started_at = monotonic()
-            self._batch.commit()
-            self._waited_seconds += min(monotonic() - started_at, MAX_COMMIT_QUEUE_SECONDS)
-            self._note_commit()
-            self._report_commit()
-        return BatchResult(
-            self._settled,
-            unfinished=self._items[len(self._settled) :],
-            skipped_rows=self._skipped_rows,
-            blocked_duplicates=self._blocked_duplicates,
-            joined_ready_lists=self._wait_lists.joined_ready_lists,
-            next_due_at=self._batch.waiting.next_due_at,
-            met_long_lock=self._settlement.waits.met_long_lock,
-            left_to_other_shards=self._settlement.runner.left_to_other_shards,
-            waited_seconds=self._waited_seconds,
+        locked = read.locked
+        failure_log = FailureLog(self._component)
+        settlement = self._create_settlement(read, failure_log)
+        settled = self._settle_commands(read, settlement, failure_log)
+        waited_seconds = locked.waited_seconds
+        if locked.service_locks:
+            locked.service_locks.end()
+            waited_seconds += locked.service_locks.waited_seconds
+        self._watch_holders(read.wait_lists)
+        result = BatchResult(
+            settled,
+            unfinished=read.items[len(settled) :],
+            skipped_rows=locked.skipped_rows,
+            blocked_duplicates=read.blocked_duplicates,
+            joined_ready_lists=read.wait_lists.joined_ready_lists,
+            met_long_lock=settlement.waits.met_long_lock,
+            left_to_other_shards=settlement.runner.left_to_other_shards,
+            waited_seconds=waited_seconds,
         )
+        return Settled(result, settlement.runner, settlement.waits, failure_log, locked.locked_at)
+
+    def write(self, settled: Settled) -> Settled:
+        """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
+        batch = self._batch
+        result = settled.result
+        batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
+        with settled.runner.checking_follow_up_ids():
+            batch.write()
+        if settled.waits.met_lock:
+            self._shared.activity.note_lock_wait(settled.locked_at)
+        return settled._replace(result=replace(result, next_due_at=batch.waiting.next_due_at))
+
+    def commit(self, written: Settled) -> BatchResult:
+        """Commit, unless this is a dry run, and return what has become of the commands."""
+        result = written.result
+        if isinstance(self._mode, DryRun):
+            return result
+        started_at = monotonic()
+        self._batch.commit()
+        seconds = min(monotonic() - started_at, MAX_COMMIT_QUEUE_SECONDS)
+        self._note_commit(written)
+        self._report_commit(written)
+        return replace(result, waited_seconds=result.waited_seconds + seconds)
 
     # Parts of `lock` and `read`
 
-    def _wait_if_busy(self, policy: LockPolicy) -> None:
-        if policy.busy_row:
-            started_at = monotonic()
-            wait_for_busy_row(self._component, self._batch, policy.busy_row, self._items[0].command)
-            self._waited_seconds += monotonic() - started_at
+    def _wait_if_busy(self, items: MessageBatch, policy: LockPolicy) -> float:
+        """Wait for the first command's row if that is busy, and return the seconds."""
+        if not policy.busy_row:
+            return 0.0
+        started_at = monotonic()
+        wait_for_busy_row(self._component, self._batch, policy.busy_row, items[0].command)
+        return monotonic() - started_at
 
-    def _prepare_services(self, policy: LockPolicy) -> None:
+    def _prepare_services(self, items: MessageBatch, policy: LockPolicy) -> ServiceLocks | None:
         service_commands = self._component.definition.service_commands
         if not service_commands:
-            return
-        locked_commands = self._shared.locked_commands
-        self._service_locks = ServiceLocks(self._component, self._batch, policy, locked_commands)
+            return None
         # One command has no `Segmenter`, so that no factory is called twice for it.
-        if len(self._items) == 1 and type(self._items[0].command) in service_commands:
+        if len(items) == 1 and type(items[0].command) in service_commands:
             self._batch.begin_next_segment(ServiceSegment)
+        return ServiceLocks(self._component, self._batch, policy, self._shared.locked_commands)
 
-    def _create_handlers(self) -> None:
-        self._dispatcher = self._component.handlers(self._batch, self._shared.heartbeat)
-
-    def _lock_aggregates(self, items: MessageBatch, policy: LockPolicy) -> set[AggregateKindAndId]:
+    def _lock_aggregates(
+        self, dispatcher: Dispatcher, policy: LockPolicy, items: MessageBatch
+    ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         max_attempts = self._component.settings.max_attempts
         commands = [
@@ -292,16 +330,16 @@ class BatchTransaction:
             # Loading its aggregate may be what has crashed the processes.
             if item.command and not decisions.has_crashed_too_often(item, max_attempts)
         ]
-        return self._dispatcher.lock(
+        return dispatcher.lock(
             commands, wait=policy.waits_for_aggregates, skipped_kinds=policy.locked_kinds
         )
 
-    def _read_inbox_and_wait_lists(self, now: datetime) -> WaitLists:
+    def _read_inbox_and_wait_lists(self, locked: Locked, now: datetime) -> WaitLists:
         """Read the batch's inbox entries, and return the wait lists of its aggregates."""
         batch = self._batch
-        command_ids = {item.command_id for item in self._items if item.command_id}
-        keys = {key for item in self._items if (key := wait_list_key(self._component, item))}
-        row_ids = [item.row.id for item in self._items if item.row]
+        command_ids = {item.command_id for item in locked.items if item.command_id}
+        keys = {key for item in locked.items if (key := wait_list_key(self._component, item))}
+        row_ids = [item.row.id for item in locked.items if item.row]
         # One round trip finds the lists that have other rows, and loads `batch.inbox`.
         keys_with_list = batch.waiting.find_lists_and_read_inbox(
             keys, now, batch.inbox, command_ids, ignored_row_ids=row_ids
@@ -309,49 +347,67 @@ class BatchTransaction:
         heads = batch.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         locked_commands = self._shared.locked_commands
         return WaitLists(
-            self._component, batch.waiting, heads, self._locked_by_others, locked_commands, now
+            self._component, batch.waiting, heads, locked.locked_by_others, locked_commands, now
         )
 
     # Parts of `settle`
 
-    def _create_settlement(self) -> Settlement:
-        batch, component, activity = self._batch, self._component, self._shared.activity
+    def _create_settlement(self, read: Read, failure_log: FailureLog) -> Settlement:
+        batch = self._batch
+        component = self._component
+        activity = self._shared.activity
+        dispatcher = read.locked.dispatcher
+        service_locks = read.locked.service_locks
         recorder = Recorder(batch, component)
-        runner = Runner(
-            batch, component, self._dispatcher, recorder, self._service_locks, self._observer
-        )
-        failures = Failures(
-            batch, component, recorder, self._wait_lists, self._failure_log, activity
-        )
-        waits = Waits(
-            batch, recorder, self._wait_lists, self._failure_log, activity, self._service_locks
-        )
+        runner = Runner(batch, component, dispatcher, recorder, service_locks, self._observer)
+        failures = Failures(batch, component, recorder, read.wait_lists, failure_log, activity)
+        waits = Waits(batch, recorder, read.wait_lists, failure_log, activity, service_locks)
         return Settlement(batch, recorder, runner, failures, waits, self._observer)
 
-    def _divide(self) -> Segmenter | None:
+    def _settle_commands(
+        self, read: Read, settlement: Settlement, failure_log: FailureLog
+    ) -> list[tuple[DecodedMessage, CommandResult]]:
+        settled = []
+        segmenter = self._divide(read)
+        is_logged = self._observer is None and log.is_enabled_for(DEBUG)
+        with showing_commands(self._component, self._shared.activity, read.items):
+            for position, item in enumerate(self._within_limits(read, failure_log)):
+                if segmenter:
+                    segmenter.begin_command(position)  # may write what earlier commands have done
+                with self._command_span(item):
+                    result = self._settle_command(item, read, settlement)
+                if segmenter:
+                    segmenter.end_command(position)
+                settled.append((item, result))
+                if is_logged:
+                    self._log_settled(item, result)
+        return settled
+
+    def _divide(self, read: Read) -> Segmenter | None:
         """Prepare the segments, if several handlers may run."""
         mode = self._mode
-        if not (isinstance(mode, RunHandlers) and self._has_several):
+        if not (isinstance(mode, RunHandlers) and read.locked.has_several):
             return None
         if self._plan.savepoints is not Savepoints.FULL:
             self._batch.require_proofs(self._shared.catalogue)
         self._batch.segment.note_locks()
-        load = partial(self._lock_aggregates, policy=mode.lock_policy)
+        dispatcher = read.locked.dispatcher
+        load = partial(self._lock_aggregates, dispatcher, mode.lock_policy)
         planner = self._shared.planner
-        return Segmenter(self._batch, self._dispatcher, self._items, self._plan, planner, load)
+        return Segmenter(self._batch, dispatcher, read.items, self._plan, planner, load)
 
-    def _within_limits(self) -> Iterator[DecodedMessage]:
+    def _within_limits(self, read: Read, failure_log: FailureLog) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
         shared = self._shared
-        errors = self._failure_log.errors
+        service_locks = read.locked.service_locks
         deadline = monotonic() + shared.max_seconds
-        for item in self._items:
+        for item in read.items:
             shared.heartbeat()
             shared.activity.begin_command(item.command_id)
             yield item
-            if self._service_locks:
-                deadline = min(deadline, self._service_locks.ends_at)
-            if monotonic() > deadline or len(errors) >= MAX_FAILURES_PER_BATCH:
+            if service_locks:
+                deadline = min(deadline, service_locks.ends_at)
+            if monotonic() > deadline or len(failure_log.errors) >= MAX_FAILURES_PER_BATCH:
                 return
 
     def _command_span(self, item: DecodedMessage) -> AbstractContextManager[object]:
@@ -361,21 +417,23 @@ class BatchTransaction:
         queue = self._component.settings.command_queue
         return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
-    def _settle_command(self, item: DecodedMessage) -> CommandResult:
+    def _settle_command(
+        self, item: DecodedMessage, read: Read, settlement: Settlement
+    ) -> CommandResult:
         inbox = self._batch.inbox
         entry = inbox.get(item.command_id)
         if entry and replaces_failed_event(item, entry, inbox, self._component.codec):
             inbox.discard(entry.command_id)
             entry = None
-        decision = self._mode.decide(item, entry, self._wait_lists.state_of(item), self._context)
-        return self._settlement.carry_out(item, entry, decision)  # may call the handler
+        decision = self._mode.decide(item, entry, read.wait_lists.state_of(item), read.context)
+        return settlement.carry_out(item, entry, decision)  # may call the handler
 
     def _log_settled(self, item: DecodedMessage, result: CommandResult) -> None:
         log.debug(**command_log_line(self._component, item, "command settled", ending=result))
 
-    def _watch_holders(self) -> None:
+    def _watch_holders(self, wait_lists: WaitLists) -> None:
         """Find out whether the rows that commands have long been waiting for are busy."""
-        skipped = self._wait_lists.watched
+        skipped = wait_lists.watched
         if skipped and isinstance(self._mode, RunHandlers):
             kinds = self._mode.lock_policy.locked_kinds
             watch_holders(
@@ -384,24 +442,24 @@ class BatchTransaction:
 
     # Parts of `commit`
 
-    def _note_commit(self) -> None:
+    def _note_commit(self, written: Settled) -> None:
         """Forget what was known of the ended commands, and tell the planner."""
         shared = self._shared
-        for item, result in self._settled if shared.locked_commands else ():
+        settled = written.result.settled
+        for item, result in settled if shared.locked_commands else ():
             if item.row and result != RETRYING:
                 shared.locked_commands.forget(item.command_id)
-        row_ids = {item.row.id for item, _ in self._settled if item.row}
-        shared.activity.crash_counts.forget(row_ids - self._settlement.waits.kept_row_ids)
-        needed_light = (
-            self._batch.needed_savepoints and self._batch.segment.savepoints is Savepoints.LIGHT
-        )
-        shared.planner.note_commit(len(self._settled), needed_savepoints=needed_light)
+        row_ids = {item.row.id for item, _ in settled if item.row}
+        shared.activity.crash_counts.forget(row_ids - written.waits.kept_row_ids)
+        is_light = self._batch.segment.savepoints is Savepoints.LIGHT
+        needed_light = is_light and self._batch.needed_savepoints
+        shared.planner.note_commit(len(settled), needed_savepoints=needed_light)
 
-    def _report_commit(self) -> None:
+    def _report_commit(self, written: Settled) -> None:
         """Write the log lines and warnings that had to wait for the commit."""
-        failure_log = self._failure_log
+        failure_log = written.failure_log
         failure_log.write()
-        self._shared.mistakes.report(self._settlement.runner.advices)
+        self._shared.mistakes.report(written.runner.advices)
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in self._batch.lost_parts:
