@@ -1,10 +1,4 @@
-"""The progress of a snapshot, and its form in the column `operations.snapshot`.
-
-The previous release makes two passes over each kind, first over the stored aggregates and then over
-the removed ones. Its position (`after`, `are_removed`) therefore means something else than ours
-(`position`). During a rolling update either release may continue a snapshot, and neither may trust
-the position of the other.
-"""
+"""The progress of a snapshot, and its form in the column `operations.snapshot`."""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple, Self
@@ -43,7 +37,7 @@ class SnapshotProgress(NamedTuple):
     def from_stored(cls, stored: Mapping[str, Any], kinds: Sequence[str]) -> Self:
         """Parse the column `operations.snapshot` of a snapshot of these aggregate kinds."""
         command_id = UUID(stored["command_id"])
-        if "position" not in stored:  # Two passes may have missed aggregates of any kind.
+        if "position" not in stored:  # Nothing tells which aggregates were missed.
             return cls.at_start(command_id, kinds)
         counts = dict(stored["counts"])
         last_id = None
@@ -55,22 +49,15 @@ class SnapshotProgress(NamedTuple):
         )
 
     def to_stored(self) -> dict[str, Any]:
-        """Serialise a snapshot's progress as the JSON of the column `operations.snapshot`.
-
-        To the previous release, the current kind of aggregate looks unsent.
-        """
-        counts = dict(self.counts)
+        """Serialise a snapshot's progress as the JSON of the column `operations.snapshot`."""
         position = None
         if self.last_id is not None:
-            kind = self.remaining_kinds[0]
-            position = {**_last_id_to_json(self.last_id), "count": counts[kind]}
-            counts[kind] = 0
+            count = self.counts[self.remaining_kinds[0]]
+            position = {**_last_id_to_json(self.last_id), "count": count}
         return {
             "command_id": str(self.command_id),
             "left": self.remaining_kinds,
-            "counts": counts,
-            "after": None,
-            "are_removed": False,
+            "counts": self.counts,
             "position": position,
             "skipped": self.skipped,
             "skipped_ids": self.skipped_ids,

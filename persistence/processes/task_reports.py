@@ -19,7 +19,7 @@ class AttemptReport:
     Attributes:
         succeeded: The attempts a second that have succeeded.
         failed: Those that have raised or timed out.
-        overloaded: Always 0 in this release's reports. Older releases require the key, and set it.
+        overloaded: Always 0. A process of 0.9 cannot read a report without this key.
         deferred: Those that have raised `RetryLater`.
         last_success_at: The Unix time of the latest success, however long ago; None without one.
     """

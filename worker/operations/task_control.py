@@ -1,15 +1,13 @@
 """Describes each type of task for operators, and checks a request to pause one."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
 from persistence.engine.database import Database
 from persistence.processes.reports import (
-    ProcessStatus,
     list_processes,
     recent_attempts,
-    running_task_processes,
 )
 from persistence.processes.task_reports import AttemptReport, read_last_successes
 from persistence.waiting.reports.task_status import TaskTypeStatus, read_task_status
@@ -89,14 +87,3 @@ def require_pausable_type(component: Component, database: Database, task_type: s
 
 def _pausable_types(component: Component) -> set[str]:
     return {name for name in component.handler_by_task_type if not is_give_up_type(name)}
-
-
-def old_process_warning(processes: Iterable[ProcessStatus]) -> str | None:
-    """Return a warning if running task processes know neither pauses nor rate limits."""
-    names = [str(each) for each in running_task_processes(processes) if each.tasks is None]
-    if not names:
-        return None
-    return (
-        "Task processes of an older release ignore pauses and rate limits:"
-        f" {', '.join(names)}. Stop or upgrade them."
-    )

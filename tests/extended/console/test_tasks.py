@@ -428,14 +428,10 @@ def test_steering_needs_the_role_replay_and_a_known_type(shop):
 
 
 @on_sqlite
-def test_a_pause_warns_of_a_process_that_ignores_it(shop, monkeypatch):
-    store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_TASKS, is_active=True))
+def test_waiting_now_tells_of_the_tasks_of_a_paused_type(shop, monkeypatch):
     monkeypatch.setenv("DATABASE_URL", shop.database.url.render_as_string(hide_password=False))
     monkeypatch.setenv("COMPONENT_NAME", "tests")
-    result = worker("pause", CHARGE)
-    assert result.exit_code == 0
-    for text in (result.stderr, shop.page("/waiting"), shop.page("/doctor")):
-        assert "of an older release ignore pauses" in text
+    assert worker("pause", CHARGE).exit_code == 0
     shop.book(1)
     assert "1 task of a paused type" in worker("waiting", "now", "--all").output
 

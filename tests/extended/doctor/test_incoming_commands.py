@@ -72,19 +72,6 @@ def test_old_rows_are_reported_until_a_consumer_takes_them(either_system: System
     assert problems(system) == []
 
 
-def test_a_consumer_of_release_0_6_is_named_as_the_cause(system: System) -> None:
-    consumer = system.start("consume")
-    wait_for(lambda: system.count("processes", "is_active"), "its report")
-    assert consumer.stop() == 0
-    insert(system, [create()])
-    make_rows_old(system)
-    system.execute(
-        "UPDATE processes SET release = '0.6.0+g123456789', has_stopped = false, is_active = true"
-    )
-    (late,) = problems(system)
-    assert "Consumers of a release before 0.7 do not take them" in late["way_out"]
-
-
 def test_misaddressed_rows_are_applied_after_the_advice_and_no_others(either_system: System):
     system = either_system
     other = start_other_component(system)

@@ -4,10 +4,8 @@ from dataclasses import replace
 
 from starlette.responses import Response
 
-from persistence.processes.reports import list_processes
 from worker.console.errors import invalid_field_error
 from worker.console.request import ConsoleRequest
-from worker.operations.task_control import old_process_warning
 
 _TABLE_OF_TASKS = "/waiting#tasks"
 
@@ -17,10 +15,8 @@ def pause_task_type(request: ConsoleRequest) -> Response:
 
     The key `changed` of the answer is false if the type was already paused.
     """
-    actions = request.audited_actions()
-    has_changed = actions.pause(_task_type(request))
-    warning = old_process_warning(list_processes(*actions.scope))
-    return request.redirect_or_json(_TABLE_OF_TASKS, changed=has_changed, warning=warning)
+    has_changed = request.audited_actions().pause(_task_type(request))
+    return request.redirect_or_json(_TABLE_OF_TASKS, changed=has_changed)
 
 
 def resume_task_type(request: ConsoleRequest) -> Response:

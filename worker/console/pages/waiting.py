@@ -10,7 +10,6 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.processes.reports import list_processes
 from persistence.waiting.reports.counts import total_by_state
 from persistence.waiting.reports.groups import WaitingCommandGroup
 from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
@@ -22,7 +21,7 @@ from worker.operations.command_json import waiting_json
 from worker.operations.command_view import CommandView
 from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
-from worker.operations.task_control import list_task_types, old_process_warning
+from worker.operations.task_control import list_task_types
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.waiting import (
     OMITTED_PLANNED_NOTICE,
@@ -89,7 +88,6 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     scope = state.read_database, state.component_name
     tasks = [request.redactor.redact_task_status(each) for each in read_task_status(*scope)]
     task_types = list_task_types(state.component, state.read_database, tasks)
-    is_steered = any(each.status.paused_at or each.rate_limit for each in task_types)
     data = {
         "commands": request.sort_rows([*map(waiting_json, commands)], SORTABLE_COLUMNS),
         "causes": [
@@ -120,7 +118,6 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         shows_planned=listed.planned,
         shown_at=shown_at,
         omitted_notice=OMITTED_PLANNED_NOTICE if is_partial else None,
-        old_process_warning=old_process_warning(list_processes(*scope)) if is_steered else None,
         similar_types=[] if rows else suggest_command_types(waiting),
     )
 

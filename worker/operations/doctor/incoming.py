@@ -3,8 +3,7 @@
 from persistence.engine.database import Database
 from persistence.incoming.status import build_missing_grant, build_readdressing
 from persistence.operations.status import WorkStatus, read_misaddressed_commands
-from persistence.processes.reports import ROLE_CONSUMER, read_known_components
-from persistence.processes.states import ProcessState
+from persistence.processes.reports import read_known_components
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
@@ -14,8 +13,6 @@ from worker.operations.doctor.findings import (
 from worker.runtime.units import format_duration
 
 MAX_REPORTED_NAMES = 3
-# These take no incoming commands. All releases before 0.6 call themselves 0.1.0.
-_OLDER_RELEASES = ("0.1.", "0.6.")
 
 
 def check_incoming_privileges(database: Database) -> FindingIterator:
@@ -40,27 +37,9 @@ def check_incoming_commands(work: WorkStatus) -> FindingIterator:
         "incoming-late",
         f"Commands that were sent in transactions are late. {summary}"
         f" The oldest has waited for {format_duration(work.oldest_incoming)}.",
-        _advise_on_late_commands(work),
-        affected_commands=work.incoming,
-    )
-
-
-def _advise_on_late_commands(work: WorkStatus) -> str:
-    older_consumers = [
-        str(process)
-        for process in work.processes
-        if process.role == ROLE_CONSUMER
-        and process.state is ProcessState.ACTIVE
-        and process.release.startswith(_OLDER_RELEASES)
-    ]
-    if older_consumers:
-        return (
-            "Consumers of a release before 0.7 do not take them:"
-            f" {', '.join(older_consumers)}. Upgrade these consumers."
-        )
-    return (
         "Check that a consumer is active and keeps up, and read its log. If it waits for a lock,"
-        " end the transaction that holds rows of incoming_commands."
+        " end the transaction that holds rows of incoming_commands.",
+        affected_commands=work.incoming,
     )
 
 

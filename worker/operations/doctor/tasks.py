@@ -26,7 +26,6 @@ from worker.operations.doctor.findings import (
 from worker.operations.doctor.processes import describe_process_problem
 from worker.operations.failure_summary import describe_failing_tasks, page_of_type
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
-from worker.operations.task_control import old_process_warning
 from worker.operations.tasks import NO_TASK_PROCESS_NOTICE
 from worker.operations.waiting import describe_states
 from worker.runtime.units import format_count_with_noun, format_duration
@@ -67,14 +66,6 @@ def check_tasks(
 
     yield BACKLOG_CHECK_SUBJECT.ok("task-counts", _summarize_tasks(work.tasks))
     running = running_task_processes(work.processes)
-    has_rates = any(map(rate_limit_of, handler_by_type.values()))
-    has_pauses = any(tasks.paused_at for tasks in work.tasks)
-    # A process of an older release matters only if there is a rate limit or a pause to ignore.
-    if (has_rates or has_pauses) and (warning := old_process_warning(running)):
-        sentence, _, remedy = warning.rpartition(". ")
-        yield PROCESSES_CHECK_SUBJECT.warning(
-            "old-task-process", f"{sentence}.", remedy, page="/processes"
-        )
     healthy_count = sum(process.trouble is None for process in running)
     if not healthy_count:
         known_tasks = [tasks for tasks in work.tasks if tasks.type in handler_by_type]

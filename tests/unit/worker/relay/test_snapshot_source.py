@@ -16,9 +16,8 @@ from persistence.operations.replays import (
     insert_replay_or_snapshot_row,
 )
 from persistence.stored_messages import OutgoingMessage
-from persistence.tables import operations, outbox
+from persistence.tables import outbox
 from tests.sample.order_table import metadata
-from tests.support.component import rows
 from tests.support.messages import message
 from tests.support.orders import orders_component
 from worker.amqp.publisher import PublishStatus
@@ -175,17 +174,6 @@ def test_a_snapshot_that_was_sent_in_two_passes_so_far_starts_again(shop, are_re
 
     assert shop.finish() == {"order": 4}
     assert shop.ids == [1, 2, 3, 4]
-
-
-def test_a_relay_that_makes_two_passes_would_start_the_current_kind_again(shop):
-    shop.begin_snapshot("thing", "order")
-    shop.publish_page(size=2)
-
-    (operation,) = rows(shop.database, operations)
-    stored = operation["snapshot"]
-    assert operation["sent"] == 2
-    assert (stored["left"], stored["counts"]) == (["order"], {"thing": 0, "order": 0})
-    assert (stored["after"], stored["are_removed"]) == (None, False)
 
 
 @pytest.mark.parametrize("table", ["sample_orders", "removed"])
