@@ -64,15 +64,6 @@ def as_declared(cls: type, name: str, column: sa.ColumnElement[Any]) -> sa.Colum
     return column if typed_text is None else sa.type_coerce(column, typed_text)
 
 
-def is_unlike_text(cls: type, name: str, column: sa.ColumnElement[Any]) -> bool:
-    """Tell whether a field is converted to values that do not equal their text."""
-    typed_text = _typed_text(cls, name, column)
-    if typed_text is None:
-        return False
-    kind = typed_text.kind
-    return not issubclass(kind, Enum) or any(member != member.value for member in kind)
-
-
 @cache
 def text_fields(mapper: Mapper[Any]) -> dict[str, TypedText]:
     """Return the fields of a mapped class that are converted, by name."""

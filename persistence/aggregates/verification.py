@@ -8,7 +8,6 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
 from domain.ids import AggregateId
-from domain.introspection.annotations import qualified_class_name
 from persistence.aggregates.field_types import WrongType, find_unfit_columns, find_unfit_values
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -16,18 +15,16 @@ from persistence.aggregates.load_errors import (
     as_load_error,
     table_name_of_mapped_class,
 )
-from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.aggregates.objects_map import (
     load_dtos_with_child_objects,
     orm_states_of_dto_and_children,
 )
 from persistence.aggregates.stored_ids import find_unreachable, read_ids_in_stored_order
-from persistence.aggregates.text_fields import enable_text_conversions, is_unlike_text
+from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import original_json_by_field
 from persistence.columns.value_objects import OriginalStoredJson, recording_original_json_on_load
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.mapping import Mapping as TableMapping
 
 AGGREGATES_PER_PAGE = 500
 
@@ -65,31 +62,6 @@ class AggregatePageCheckResult(NamedTuple):
 
     aggregate_count: int
     problems: list[StoredAggregateProblem]
-
-
-class FieldUnlikeText(NamedTuple):
-    """A field that is converted from text, and does not equal that text."""
-
-    place: str  # the table and the column
-    field: str  # the class and the attribute
-
-
-def find_fields_unlike_text(mapping: TableMapping, view: type[Any]) -> list[FieldUnlikeText]:
-    """Return such fields of a DTO, its parts and its view, one for each column."""
-    mapping.apply()
-    root = sa.inspect(mapping.dto)
-    stored_fields = [
-        (mapper.class_, name, column)
-        for mapper in walk_mappers(root, set())
-        for name, column in mapped_columns(mapper)
-    ]
-    stored_fields += [(view, name, column) for name, column in mapped_columns(root)]
-    found: dict[str, FieldUnlikeText] = {}
-    for cls, name, column in stored_fields:
-        if is_unlike_text(cls, name, column):
-            place = f"{column.table.description}.{column.name}"
-            found.setdefault(place, FieldUnlikeText(place, f"{qualified_class_name(cls)}.{name}"))
-    return list(found.values())
 
 
 def verify_stored_aggregates_by_page(

@@ -9,7 +9,7 @@ from persistence.schema.migrating import require_additive_migrations
 from persistence.schema.number_check import check_columns_keep_numbers_exact
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import user_name_for_audit_log
-from worker.cli.verifying import warn_about_invalid_stored_aggregates, warn_about_new_conversions
+from worker.cli.verifying import warn_about_invalid_stored_aggregates
 from worker.composition import check_aggregate_classes
 from worker.operations.doctor.exposure import warn_about_exposed_tables
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
@@ -33,7 +33,6 @@ def migrate_database() -> None:
             # Recorded afterwards, because the audit table may not have existed before.
             parameters = {"from": old_revisions, "to": new_revisions}
             add_audit_entry(database, settings.component_name, actor, "migrate", parameters)
-        warn_about_new_conversions(old_revisions, new_revisions)
         check_columns_keep_numbers_exact(database)
     with settings.open_database(read_only=True) as read_only_database:
         warn_about_exposed_tables(read_only_database)

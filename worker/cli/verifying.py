@@ -6,10 +6,8 @@ from typing import Any
 
 import click
 
-from persistence.aggregates.verification import find_fields_unlike_text
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.schema.history import MigrationHistory
 from persistence.schema.number_check import check_columns_keep_numbers_exact
 from worker.cli import printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
@@ -26,9 +24,6 @@ from worker.runtime.logs.logger import log
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
 from worker.tooling.contract.stored_commands import count_undecodable_waiting_commands
-
-# Releases without this migration give a handler the text of an enum or a UUID in a text column.
-_FIRST_REVISION_WITH_CONVERSIONS = "c031"
 
 
 def verify_stored_aggregates(names: tuple[str, ...]) -> None:
@@ -56,7 +51,6 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
                     printer.add(aggregate_problem_to_json(aggregate, problem))
         printer.finish()
         _warn_about_unreadable_commands(component, database)
-    _warn_about_fields_unlike_text(aggregates)
     summary = f"Checked {format_count_with_noun(checked_count, 'aggregate')}"
     if unfit_column_count:
         columns = format_count_with_noun(unfit_column_count, "column")
@@ -101,29 +95,6 @@ def warn_about_invalid_stored_aggregates(database: Database) -> None:
             problem=warning.sentence,
             remedy=warning.remedy,
         )
-
-
-def warn_about_new_conversions(old_revisions: Sequence[str], new_revisions: Sequence[str]) -> None:
-    """Log the fields that no longer equal their text, if an upgrade has begun to convert them."""
-    if old_revisions and not _has_conversions(old_revisions) and _has_conversions(new_revisions):
-        _warn_about_fields_unlike_text(import_aggregate_definitions())
-
-
-def _has_conversions(revisions: Sequence[str]) -> bool:
-    applied = {*revisions, *MigrationHistory().ancestors_of(revisions)}
-    return _FIRST_REVISION_WITH_CONVERSIONS in applied
-
-
-def _warn_about_fields_unlike_text(aggregates: Sequence[Aggregate]) -> None:
-    for aggregate in aggregates:
-        for converted in find_fields_unlike_text(aggregate.mapping, aggregate.view):
-            log.warning(
-                "a field does not equal its stored text",
-                field=converted.field,
-                column=converted.place,
-                remedy="Check that your code compares it with a member of its enum or with a UUID."
-                " It never equals a text, such as a member's `.value`.",
-            )
 
 
 def _select_aggregate_types_by_name(
