@@ -4,7 +4,7 @@ site_name: ddd-component
 site_description: A DDD component behind a RabbitMQ command queue.
 docs_dir: docs
 site_dir: build/site
-watch: [README.md, CHANGELOG.md, OLDER-INSTALLATIONS.md] # tools/docs_hooks.py adds them to the site
+watch: [README.md, CHANGELOG.md] # tools/docs_hooks.py adds them to the site
 use_directory_urls: false # so that the pages can be read from a folder, too
 
 theme:
@@ -159,4 +159,3 @@ nav:
       - Reliability: explanation/reliability.md
       - Benchmarks: explanation/benchmarks.md
   - Changelog: CHANGELOG.md
-not_in_nav: OLDER-INSTALLATIONS.md # the changelog and the page on upgrades lead to it

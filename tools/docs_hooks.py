@@ -13,8 +13,7 @@ from mkdocs.structure.pages import Page
 
 ROOT = Path(__file__).parents[1]
 DOCS = ROOT / "docs"
-RELEASE_PAGES = ("CHANGELOG.md", "OLDER-INSTALLATIONS.md")
-ROOT_PAGES = ("README.md", *RELEASE_PAGES)  # The site has them as if they stood in docs/.
+ROOT_PAGES = ("README.md", "CHANGELOG.md")  # The site has them as if they stood in docs/.
 FENCE = re.compile(r"^```(\w+) (\S+)$", re.M)  # ```python domain/account/account.py
 RELATIVE_LINK = re.compile(r"\[([^\]]+)\]\(([\w./-]+)(#[^)\s]*)?\)")
 
@@ -31,7 +30,7 @@ def on_files(files: Files, *, config: MkDocsConfig) -> None:
 def on_page_markdown(markdown: str, *, page: Page, **_: Any) -> str:
     """Give listings their file names as titles, and adapt the links."""
     name = page.file.src_uri
-    if name in RELEASE_PAGES:
+    if name == "CHANGELOG.md":
         page.meta["search"] = {"boost": 0.2}  # Search results list the manual first.
     return RELATIVE_LINK.sub(partial(_adapt_link, name), FENCE.sub(_titled, markdown))
 

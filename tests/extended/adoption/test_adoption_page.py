@@ -1,7 +1,6 @@
 """The page on adoption replaces a hand-written consumer, and then makes an aggregate."""
 
 import json
-import shlex
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -30,8 +29,8 @@ EXAMPLE = pages.ROOT / "examples" / "wallet"
 @pytest.fixture
 def node() -> Iterator[RabbitMQNode]:
     install_rabbitmq(in_silence)
-    with server_folder("shovel") as folder:
-        broker = RabbitMQNode(folder, plugins=["rabbitmq_shovel"])
+    with server_folder("adoption") as folder:
+        broker = RabbitMQNode(folder)
         try:
             broker.start()
             yield broker
@@ -150,18 +149,6 @@ def test_senders_and_subscribers_notice_neither_the_cut_over_nor_the_aggregate(
         assert rows("SELECT DISTINCT balance, version FROM wallets") == [(5, 2)]
         assert rows("SELECT id FROM bookings.dead_letters") == rows("TABLE public.inbox") == []
         reader.stop()
-        shovel = pages.example("../OLDER-INSTALLATIONS.md", "shovel")
-        assert_shovel_moves_messages(node, outside, shovel)
-
-
-def assert_shovel_moves_messages(node: RabbitMQNode, outside: Outside, command: str) -> None:
-    channel = outside.channel
-    channel.exchange_declare("wallet.adopted", "fanout")
-    channel.queue_bind("subscriber", "wallet.adopted")
-    channel.basic_publish("", OLD_QUEUE, b"{}")
-    node.ctl(*shlex.split(command)[1:])
-    wait_for(lambda: outside.count("subscriber"), "the moved message")
-    assert outside.take("subscriber")[0].priority == 4
 
 
 def test_the_example_has_the_files_of_the_page() -> None:

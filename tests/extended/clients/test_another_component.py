@@ -178,7 +178,7 @@ def files_with_the_bare_id() -> dict[str, str]:
 
 
 def files_with_a_second_task() -> dict[str, str]:
-    """Return the release after `files_with_the_bare_id`, as the changelog of 0.8 advises it."""
+    """Return the release after `files_with_the_bare_id`, with a new class for the new key."""
     files = files_with_the_bare_id()
     domain = files["shop/domain/meal.py"].replace("then(AskKitchen(", "then(AskKitchen2(")
     files["shop/domain/meal.py"] = domain + SECOND_TASK

@@ -132,11 +132,10 @@ def test_each_read_only_service_has_a_folder_for_temporary_files(folder: str) ->
 
 
 @pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
-def test_the_image_has_an_init_and_the_changelog_tells_how_to_add_it(folder: str) -> None:
+def test_the_image_has_an_init(folder: str) -> None:
     last_stage = (ROOT / folder / "Dockerfile").read_text().rpartition("\nFROM ")[2]
-    (installation,) = re.findall(r"^RUN apt-get .* tini .*", last_stage, re.MULTILINE)
+    assert re.search(r"^RUN apt-get .* tini ", last_stage, re.MULTILINE)
     assert '\nENTRYPOINT ["tini", "-s", "--", ' in last_stage
-    assert installation in (ROOT / "CHANGELOG.md").read_text()
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -483,9 +482,7 @@ def test_no_documented_dump_has_a_password_among_its_arguments() -> None:
 
 def test_every_documented_backup_is_for_its_owner_alone() -> None:
     examples = [
-        block.text
-        for page in (BACKUP_PAGE, "../OLDER-INSTALLATIONS.md")
-        for block in pages.blocks(page)
+        block.text for page in (BACKUP_PAGE, "../CHANGELOG.md") for block in pages.blocks(page)
     ]
     backups = [re.split(r"pg_dump|\.backup", example) for example in examples]
     made = [before for before, *rest in backups if rest]

@@ -222,8 +222,8 @@ def test_who_only_reads_cannot_write(
 
 @pytest.mark.server
 def test_a_database_of_one_user_moves_to_three_with_the_documented_commands(tmp_path: Path) -> None:
-    (dump,) = commands_in_database_container("../OLDER-INSTALLATIONS.md", "dump-old-volume")
-    others = commands_in_database_container("../OLDER-INSTALLATIONS.md", "load-new-volume")
+    (dump,) = commands_in_database_container("../CHANGELOG.md", "dump-old-volume")
+    others = commands_in_database_container("../CHANGELOG.md", "load-new-volume")
     install_programs()
     with server_folder("moving") as folder:
         cluster = PostgreSQLCluster(folder)

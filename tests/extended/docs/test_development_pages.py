@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from tests.support import pages
-from tests.support.copy import copy_repository
 from tests.support.page_reader import (
     lend_environment,
     names_of_its_own,
@@ -14,6 +13,7 @@ from tests.support.page_reader import (
     reader_with_account,
 )
 from tests.support.waiting import wait_for
+from tests.upgrades.release import Release
 
 pytestmark = pytest.mark.slow
 ACCOUNT_ID = "00000000-0000-0000-0000-000000000001"
@@ -54,18 +54,19 @@ def test_a_failing_handler_is_found_and_its_command_replayed(amqp_url: str, tmp_
 
 
 @pytest.mark.long
-def test_an_aggregate_begins_in_a_clone_and_moves_to_a_project(
-    sqlite_database: str, tmp_path: Path
-) -> None:
+def test_an_aggregate_moves_from_a_clone_to_a_project(sqlite_database: str, tmp_path: Path) -> None:
+    release = Release("80ea029d")
+    if not release.is_in_history:
+        pytest.skip(f"{release.commit} is not in this clone")
     clone = tmp_path / "component"
     clone.mkdir()
-    copy_repository(clone)
+    release.check_out(clone)
     venv = tmp_path / ".venv"
-    blocks = pages.blocks("../OLDER-INSTALLATIONS.md")
-    # The tests in `deployment` and `adoption` run the commands for a Compose volume and a shovel.
-    begin, *move = [block for block in blocks if not block.argument.endswith(("-volume", "shovel"))]
+    # A test in `deployment` runs the commands for a Compose volume.
+    blocks = pages.blocks("../CHANGELOG.md")
+    move = [block for block in blocks if not block.argument.endswith("-volume")]
     with open_reader(clone, venv, DATABASE_URL=sqlite_database, **lend_environment(venv)) as reader:
-        reader.follow([begin])
+        reader.run("python -m worker new aggregate account; python -m worker migrate")
         reader.run("cd ..")
         reader.follow(move)
         assert "No migration is needed" in reader.output

@@ -70,7 +70,7 @@ def small_project(tmp_path: Path) -> Path:
     for folder in ("docs", "tools"):
         (tmp_path / folder).mkdir()
     copy(ROOT / "tools" / "docs_hooks.py", tmp_path / "tools")  # It finds the pages beside itself.
-    for page in ("README.md", "CHANGELOG.md", "OLDER-INSTALLATIONS.md", "docs/index.md"):
+    for page in ("README.md", "CHANGELOG.md", "docs/index.md"):
         (tmp_path / page).write_text("# A page\n")
     (tmp_path / "mkdocs.yml").write_text(
         f"INHERIT: {ROOT / 'mkdocs.yml'}\nplugins: []\nnav: [README.md, CHANGELOG.md, index.md]\n"

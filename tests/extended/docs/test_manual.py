@@ -18,7 +18,7 @@ FOLDERS_WITH_LINKS = (*PACKAGES, "benchmarks", "contract", "deploy", "tools")
 SUFFIXES_OF_TEXT_FILES = {".py", ".md", ".html", ".toml", ".yml", ".yaml", ".json", ".sql", ".sh"}
 PAGES_WITH_PROGRAMS = [
     ROOT / "README.md",
-    ROOT / "OLDER-INSTALLATIONS.md",
+    ROOT / "CHANGELOG.md",
     *(page for part in ("tutorial", "how-to", "reference") for page in DOCS.glob(f"{part}/*.md")),
 ]
 

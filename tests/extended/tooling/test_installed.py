@@ -37,7 +37,7 @@ def test_each_file_of_our_packages_is_in_a_wheel_and_in_an_sdist(tmp_path: Path)
 def test_each_commit_has_a_version_wherever_it_is_built_and_where_it_runs(tmp_path: Path) -> None:
     source = installed.repository(tmp_path)
     runs = installed.run(source, PYTHON, "-m", "worker", "--version").split()[-1]
-    assert re.fullmatch(r"0\.9\.0\+g[0-9a-f]{9}", runs)
+    assert re.fullmatch(r"0\.10\.0\+g[0-9a-f]{9}", runs)
     installed.run(source, "git", "tag", "v7.1")  # of a team's own
     installed.run(tmp_path, "git", "clone", "--quiet", "--depth=1", f"file://{source}", "shallow")
     installed.run(source, "git", "archive", "--prefix=archive/", "--output=../archive.tar", "HEAD")
@@ -51,7 +51,7 @@ def test_each_commit_has_a_version_wherever_it_is_built_and_where_it_runs(tmp_pa
         "source": runs,
         "shallow": runs,
         "archive": runs,
-        "image": "0.9.0",
+        "image": "0.10.0",
     }.items():
         wheel = installed.built(tmp_path / place, "wheel")
         assert wheel.name.split("-")[1] == version

@@ -153,7 +153,7 @@ def _pushed_commit_url(clone: Path) -> str | None:
 
 
 def _commit_hash_from_version() -> str:
-    """Return the commit in a version such as `0.9.0+gabc123.d20270131`, or an empty string."""
+    """Return the commit in a version such as `0.10.0+gabc123.d20270131`, or an empty string."""
     _, _, local_version = release().partition("+g")
     commit, _, _ = local_version.partition(".")
     return commit
