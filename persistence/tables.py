@@ -101,7 +101,7 @@ inbox = _table_with_component_primary_key(
     #: When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
     #: The command's type. It is empty if that is unknown or forgotten.
-    # Older releases leave these three NULL.
+    # These three may be NULL in old rows.
     sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     #: The aggregate that has this row in its history.
     sa.Column("subject_type", exact_text_type()),
@@ -190,7 +190,7 @@ outbox_exchanges = _table_with_component_primary_key(
 
 #: Publications that were committed and not yet published. The relay deletes a row after the
 #: confirm.
-# A relay of 0.8 would publish any row of `outbox` as an event, so they have a table of their own.
+# They have a table of their own, so that a backlog for one exchange does not delay the events.
 outbox_publications = sa.Table(
     "outbox_publications",
     metadata,
@@ -396,7 +396,7 @@ dead_letters = _table_with_serial_id(
     #: When the message became a dead letter.
     sa.Column("died_at", Timestamp, nullable=False),
     #: The hash of the cause, which groups dead letters.
-    # It is NULL in rows of older releases.
+    # It may be NULL in old rows.
     sa.Column("fingerprint", sa.Text),
     sa.Index(None, "command_id"),
     sa.Index(None, "died_at"),
@@ -524,7 +524,7 @@ audit = _table_with_serial_id(
     sa.Column("action", sa.Text, nullable=False),
     sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     #: The operating system's user, regardless of `actor`.
-    # It is NULL in rows of older releases.
+    # It may be NULL in old rows.
     sa.Column("os_user", sa.Text),
     sa.Index(None, "component", "id"),
 )
@@ -562,7 +562,6 @@ processes = sa.Table(
     #: The command whose handler hung when the process was ended, if any.
     sa.Column("hung_command", sa.Uuid),
     #: Whether a consumer holds a lock queue, and its name for the one that subscribed last.
-    # Older releases leave NULL.
     sa.Column("uses_token", sa.Boolean),
     sa.Column("token", sa.Text),
     #: The package name and version of the project.

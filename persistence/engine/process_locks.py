@@ -122,7 +122,7 @@ class FileLock(InterProcessLock):
                 self._path, os.O_WRONLY | os.O_CREAT | _LOCK_FILE_OPEN_FLAGS, 0o600
             )
             if os.fstat(descriptor).st_uid == os.geteuid():
-                os.fchmod(descriptor, 0o600)  # earlier releases left it to the umask
+                os.fchmod(descriptor, 0o600)  # An existing file may have another mode.
             self._file = os.fdopen(descriptor, "ab")
         return _try_flock(self._file, fcntl.LOCK_EX)
 

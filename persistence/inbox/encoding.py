@@ -12,9 +12,9 @@ from uuid import UUID
 from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE_HEADER
 from persistence.stored_messages import OutgoingMessage
 
-# Older releases keep only the outcome. So this key is written even if there are no further events.
+# A row without this key has only its outcome. So it is written even without further events.
 _FURTHER_EVENTS_KEY = "events"
-# Older releases would republish these events if they were under the key above.
+# `republish` sends the events under the key above, and must not send these.
 _PRIVATE_EVENTS_KEY = "private_events"
 
 
@@ -70,7 +70,7 @@ def encode_outcome(
         "headers": headers,
         _FURTHER_EVENTS_KEY: (),
     }
-    # Older releases do not know the subject's columns. An event has its aggregate in headers.
+    # A search finds the aggregate in the outcome. An event has it in its headers.
     if subject and AGGREGATE_ID_HEADER not in headers:
         stored |= {"aggregate_id": subject.id, "aggregate_type": subject.type}
     if details is NO_DETAILS:
@@ -112,7 +112,7 @@ def decode_details(stored: Mapping[str, Any]) -> Details:
 
 
 def has_all_events(stored: Mapping[str, Any]) -> bool:
-    """Tell whether the release that has written an outcome keeps further events and errors."""
+    """Tell whether further events and errors were stored with an outcome."""
     return _FURTHER_EVENTS_KEY in stored
 
 

@@ -85,7 +85,7 @@ def _reason_in(outcome: dict[str, Any]) -> Any:
 
 
 INBOX_PERSONAL_DATA = _Outcomes(inbox)
-# Erasing an inbox row deletes these too. But an older release may have erased or purged that row.
+# Erasing an inbox row deletes these too. But some have outlived their inbox row.
 FURTHER_SUBJECT_PERSONAL_DATA = DeletableData(further_subjects)
 
 
@@ -167,8 +167,8 @@ def is_inbox_row_of(
 ) -> sa.ColumnElement[bool]:
     """Build the condition that a row is that of a command of this aggregate.
 
-    The rows of older releases have no subject. Their outcome names the aggregate, or, for an
-    invalid command, their dead letter does.
+    A row may lack its subject. Then its outcome names the aggregate, or, for an invalid command,
+    its dead letter does.
     """
     changers = sa.select(further_subjects.c.command_id).where(
         further_subjects.c.component == component_name, is_further_subject(aggregate)

@@ -63,7 +63,7 @@ class HistoryReader:
         return [row.command_id for row in rows[:limit] if row.status == RETRYING], len(rows) > limit
 
     def last_time_without_subjects(self) -> datetime | None:
-        """Return when an older release has last recorded a command that no history can find."""
+        """Return the time of the latest row without a subject, which no history can find."""
         # Only the index of such rows has this order.
         order = inbox.c.component.desc(), inbox.c.recorded_at.desc()
         query = sa.select(inbox.c.recorded_at).order_by(*order).limit(1)

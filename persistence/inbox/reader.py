@@ -56,11 +56,11 @@ class HistoryRow(NamedTuple):
         subject: The aggregate whose history has it, if any.
         outcome: The outcome of a command that has ended, unless `worker forget` erased it. Without
             one, the further attributes are unknown.
-        type: The command's type, unless an older release has recorded the command.
+        type: The command's type, unless its row lacks that.
         aggregate_type: The kind of the aggregate that its outcome names.
         aggregate_id: The id of that aggregate, as text.
         details: What is kept beside its outcome.
-        is_partial: Whether an older release has ended it, and so kept no details but its origin.
+        is_partial: Whether it has ended, and its row has no details but its origin.
     """
 
     id: UUID
@@ -135,7 +135,7 @@ class CommandReader:
         outcome = self._searched.c.outcome
         is_in_body = func.lower(outcome["body"].as_string()).contains(text.lower(), autoescape=True)
         if is_id:
-            # Earlier releases name the aggregate only in the reason of a rejection.
+            # An old rejection may name the aggregate only in its reason.
             is_in_body = (outcome["type"].as_string() == CommandRejected.__name__) & is_in_body
         is_match = or_(
             self._aggregate_id == text,
@@ -159,7 +159,7 @@ def is_outcome_of(
     stored_type = func.coalesce(
         outcome["aggregate_type"].as_string(),
         outcome[("headers", AGGREGATE_TYPE_HEADER)].as_string(),
-        aggregate.type,  # Earlier releases stored only the UUID with a rejection.
+        aggregate.type,  # An old rejection may have only the UUID.
     )
     return (stored_id == str(aggregate.id)) & (stored_type == aggregate.type)
 
@@ -183,7 +183,7 @@ def decode_history_row(row: Any) -> HistoryRow:
     command = HistoryRow(row.command_id, row.status, row.recorded_at, row.attempt)
     if row.status == RETRYING:
         return command._replace(state=WAITING, subject=subject)
-    if not row.outcome:  # The `forget` of older releases leaves the subject.
+    if not row.outcome:  # An erased row may still have its subject.
         return command
     headers = row.outcome["headers"]
     aggregate_type = row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER))

@@ -52,7 +52,7 @@ class AuditEntry:
         actor: The name that the operator gave or logged in with.
         action: The operation, named as on the command line, such as `dead purge`.
         parameters: The options of the operation.
-        os_user: The operating system's user; None in entries of older releases.
+        os_user: The operating system's user; None if the entry lacks it.
     """
 
     id: int

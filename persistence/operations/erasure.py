@@ -255,7 +255,7 @@ class AggregateDataEraser(PersonalDataEraser):
 
     def _read_history(self) -> HistoryIds:
         history = read_history_ids(*self._scope, self._aggregate)
-        # Releases before 0.6 record no subject of a task, but its message tells its cause.
+        # An old task may lack its subject, but its message tells its cause.
         dead_ids = read_dead_follow_ups(*self._scope, history.own)
         history.elsewhere.update(dead_ids - history.all)
         return history

@@ -156,7 +156,7 @@ class SubscriptionReport:
             ],
             unmatched=[
                 UnmatchedArrival(*(entry[field] for field in UnmatchedArrival._fields))
-                for entry in stored.get("unmatched", ())  # Older releases do not report it.
+                for entry in stored.get("unmatched", ())  # An old report lacks the key.
             ],
             queues=[
                 ForeignQueueReport(*(entry[field] for field in ForeignQueueReport._fields))

@@ -105,7 +105,7 @@ def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison
     _sort_alembic_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
     if project.migrations_folder():
-        unused.discard(SAMPLE_TABLE_NAME)  # Earlier releases have made it in every project.
+        unused.discard(SAMPLE_TABLE_NAME)  # A project's database may have it unused.
     columns = {table: set(read_column_types(connection, table)) for table in sorted(unused)}
     return SchemaComparison(draft.upgrade_ops_list[0], columns, PartsComparison(connection))
 

@@ -34,7 +34,7 @@ def find_abandoned_leases(
         return set()
     known_ids = read_task_process_ids(database, component_name)
     running = running_task_processes(list_processes(database, component_name))
-    if known_ids and not running:  # This also covers older releases, whose leases name no process.
+    if known_ids and not running:  # This also covers a lease that names no process.
         return set(lease_ids)
     ended_ids = known_ids - {process.id for process in running}
     ended_beginnings = set(map(_beginning, ended_ids))

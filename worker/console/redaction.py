@@ -29,7 +29,7 @@ UNREDACTED_EVENT_HEADERS = (
     "causation-id",
     "new-version",
 )
-# These hold search terms, failure reasons, or bodies that an earlier release recorded.
+# These hold search terms, failure reasons, or, in old entries, bodies.
 REDACTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
 
 

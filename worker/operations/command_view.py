@@ -112,7 +112,7 @@ class CommandView:
         id: The `command_id`, or the searched text if no command has it.
         state: `applied`, `rejected` or `failed`; its `WaitState`; or that of a handler or a search.
         summary: What became of it, or what it waits for. It never quotes a message.
-        type: Its type. None if an older release has not kept it.
+        type: Its type. None if its row lacks that.
         reported_type: The type that its outcome names, such as that of a rejection.
         kind: What it is.
         at: When it ended, or began to wait. None unless it is recorded.

@@ -124,7 +124,7 @@ def _read_for_replay(
     decoded = read(component, StoredCommand(letter.body, letter.properties))
     if decoded.message.is_foreign_event:  # An edited export can have only some of the headers.
         raise NotReplayable("It is marked as an event, but lacks its exchange or routing key.")
-    if decoded.is_event:  # An earlier release has mistaken the event for a command.
+    if decoded.is_event:  # An old dead letter may have an event in place of a command.
         raise NotReplayable("It is an event of some component, not a command.")
     _check_sender_is_allowed(component, letter, decoded)
     fault = decoded.error
@@ -156,7 +156,7 @@ def _check_sender_is_allowed(
         remedy = f"Use `{cli_program_name()} waiting cancel` yourself."
         raise NotReplayable(f"Its sender may not cancel that command. {remedy}")
     refusal = component.why_not_allowed(message_type, user)
-    # Earlier releases did not keep the user of a command that they had retried.
+    # An old dead letter of a retried command may lack its user.
     user_was_lost = not user and len(letter.attempts) >= 2
     if refusal and not user_was_lost:
         remedy = "Name the user in ALLOWED_SENDERS, or send the command yourself."

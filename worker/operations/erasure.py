@@ -74,7 +74,7 @@ def count_commands_by_aggregate(
     """Count waiting commands by the aggregate that has them in its history, if there is one."""
     subjects = read_subjects(waiting.database, waiting.component_name, command_ids)
     counts = Counter(subjects.values())
-    # The inbox lacks the subjects of the commands that an older release has stored.
+    # The inbox may lack the subject of an old command.
     for batch in waiting.batches([each for each in command_ids if each not in subjects]):
         for row in waiting.find_many(batch):
             if subject := describe_waiting_command(component, row).subject:

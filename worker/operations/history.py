@@ -163,7 +163,7 @@ class Historian:
         """Return the timeline of an aggregate, with these rows even if they are older than it."""
         subject = Subject(aggregate.type, str(aggregate.id))
         ended = self._inbox.ended_commands(subject, self._limit + 1)
-        # Its wait list also has the commands that an older release has stored.
+        # Its wait list also has the commands whose inbox rows lack their subject.
         wait_list = replace(self._waiting, aggregates=[aggregate]).due_next(self._limit + 1)
         latest_waiting_ids, has_older_rows = self._inbox.waiting_ids(subject, self._limit)
         waiting_ids = {*latest_waiting_ids, *(row.id for row in wait_list[: self._limit])}

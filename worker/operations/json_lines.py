@@ -94,7 +94,7 @@ def _validate_plain_dead_letter_fields(fields: dict[str, Any]) -> dict[str, Any]
     """Check and return those fields of an exported dead letter that need no conversion."""
     plain_fields = {}
     for name, expected_type in _JSON_NATIVE_TYPE_BY_FIELD_NAME.items():
-        # An export of an earlier release lacks the newer fields, which have a default.
+        # An export may lack the fields that have a default.
         if name not in fields and hasattr(DeadLetterView, name):
             continue
         value = fields[name]

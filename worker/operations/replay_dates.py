@@ -48,5 +48,5 @@ def describe_dated_commands(count: int) -> str:
 def _has_waited(letter: DeadLetterView, decoded: DecodedMessage) -> bool:
     """Tell whether a command's wait is over: its date has come, or it was moved or cancelled."""
     if letter.kind == DEAD_LETTER_KIND_WRONG_SHARD:
-        return False  # An older release may have replayed it there, without regard to its date.
+        return False  # It may have been replayed there without regard to its date.
     return decoded.message.retry_headers.has_waited or letter.kind == DEAD_LETTER_KIND_CANCELLED

@@ -172,7 +172,7 @@ class DeadLetterResender:
         else:
             batch.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
         cause = letter.fingerprint
-        if not cause:  # An older release has stored the dead letter.
+        if not cause:  # An old dead letter lacks it.
             cause = hash_dead_letter_cause(
                 letter.kind, letter.type, letter.reason, letter.traceback
             )

@@ -14,7 +14,7 @@
 7. Too many processes have crashed while they had it: `Fail`.
 8. The project's classes have raised another exception while it was decoded, or it is a stored
    command with a type, version or field that this release does not know: `FailAttempt`.
-9. It is a task, which an older release has replayed: `Wait` for a task process.
+9. It is a task whose row is not marked as one: `Wait` for a task process.
 10. Otherwise: `Run` its handler.
 
 A command that waits is stored as a row of the table `retries` and acknowledged, so commands of

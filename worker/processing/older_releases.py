@@ -1,4 +1,4 @@
-"""Support for the messages and digests that releases before the previous one have left behind.
+"""Reads the messages and digests that old releases have left behind.
 
 Their rows are converted by migrations, but no migration reaches a queue or can compute a digest.
 """

@@ -94,8 +94,7 @@ def set_publications_aside(
 
 
 def _to_dead_letter(publication: EncodedPublication, reason: str) -> DeadLetter:
-    # A replay by 0.8 would make an event of a dead letter with `sent-as`, and perhaps a command of
-    # one with a `type`. Without both, it leaves the dead letter alone.
+    # Its own properties stand apart, so that nothing takes it for a command or an event.
     properties = {
         "headers": {
             AGGREGATE_TYPE_HEADER: publication.aggregate_type,

@@ -150,7 +150,7 @@ class RowsOfAggregate:
         return [task for task in tasks if task.key_id in self._matching_ids]
 
     def _select_caused(self, row_ids: list[int], history: HistoryIds) -> Iterator[int]:
-        """Yield the rows that the aggregate has caused. Releases before 0.6 tell only that."""
+        """Yield the rows that the aggregate has caused. An old row may tell only that."""
         causes = set(map(str, history.own))
         query = sa.select(retries.c.id, CAUSE_TEXT.label("cause")).where(_HAS_LISTED_ID)
         for page in read_by_ids(self._database, query, row_ids):
