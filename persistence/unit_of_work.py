@@ -1,4 +1,4 @@
-"""The unit of work: what a project's listeners and dependencies see of a batch."""
+"""The unit of work: the part of a batch that a project's listeners and dependencies use."""
 
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any

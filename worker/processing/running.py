@@ -1,4 +1,4 @@
-"""Runs a command: calls its handler and the reactions, and records what they have done."""
+"""Runs a command: calls its handler and the reactions, and records their results."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -114,7 +114,7 @@ class Runner:
     def run(
         self, item: DecodedMessage, expected_version: int | None
     ) -> tuple[OutgoingMessage, Details]:
-        """Run a command, and return what the inbox keeps. Raise whatever its handler raises."""
+        """Run a command, and return its outcome and details. The handler's exceptions pass."""
         command = item.command
         assert command is not None
         if isinstance(command, BuiltinCommand):

@@ -151,7 +151,7 @@ class Shared:
 
 
 class Locked(NamedTuple):
-    """What `lock` gives to the later steps.
+    """The result of `lock`.
 
     Attributes:
         items: The commands whose rows are locked, or which have none.
@@ -175,7 +175,7 @@ class Locked(NamedTuple):
 
 
 class Read(NamedTuple):
-    """What `read` adds: the commands to settle, and the facts on which they are decided."""
+    """The result of `read`: the commands to settle, and the facts on which they are decided."""
 
     locked: Locked
     items: MessageBatch
@@ -185,7 +185,7 @@ class Read(NamedTuple):
 
 
 class Settled(NamedTuple):
-    """What `settle` has recorded in memory. It counts only if the batch is committed."""
+    """The result of `settle`. It counts only if the batch is committed."""
 
     result: BatchResult
     runner: Runner
@@ -195,7 +195,7 @@ class Settled(NamedTuple):
 
 
 class BatchTransaction:
-    """The five steps of one batch. Each takes what the one before it has returned.
+    """The five steps of one batch. Each takes the result of the one before it.
 
     Args:
         shared: What outlives the transaction.
