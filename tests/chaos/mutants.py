@@ -245,8 +245,8 @@ def keep_results_of_ended_tasks() -> None:
             follow_ups = follow_ups_from_result(commands, source="the mutant")
             cause = message_from_stored_command(attempt.task.message)
             encoder = FollowUpEncoder(self._component)
-            for follow_up in encoder.encode(follow_ups, Task(), cause, self._unit.now()):
-                store_follow_up(self._unit, self._component, follow_up)
+            for follow_up in encoder.encode(follow_ups, Task(), cause, self._batch.now()):
+                store_follow_up(self._batch, self._component, follow_up)
         return state
 
     mutate(recording._AttemptRecorder, "record", record_and_keep_result)

@@ -17,6 +17,7 @@ from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.batches.service_segment import ServiceSegment
 from persistence.inbox.results import RETRYING, CommandResult
+from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId
@@ -25,6 +26,7 @@ from worker.processing import decisions
 from worker.processing.decisions import (
     BatchContext,
     Decide,
+    Decision,
     decide_command,
 )
 from worker.processing.decoding import DecodedMessage, MessageBatch
@@ -188,8 +190,7 @@ class Settled(NamedTuple):
     """The result of `settle`. It counts only if the batch is committed."""
 
     result: BatchResult
-    runner: Runner
-    waits: Waits
+    settlement: Settlement
     failure_log: FailureLog
     locked_at: float
 
@@ -256,35 +257,37 @@ class BatchTransaction:
 
     def settle(self, read: Read) -> Settled:
         """Decide about each command and carry that out, as far as the batch's limits allow."""
-        locked = read.locked
         failure_log = FailureLog(self._component)
         settlement = self._create_settlement(read, failure_log)
-        settled = self._settle_commands(read, settlement, failure_log)
-        waited_seconds = locked.waited_seconds
-        if locked.service_locks:
-            locked.service_locks.end()
-            waited_seconds += locked.service_locks.waited_seconds
+        segmenter = self._divide(read)
+        is_logged = self._observer is None and log.is_enabled_for(DEBUG)
+        settled = []
+        with showing_commands(self._component, self._shared.activity, read.items):
+            for position, item in enumerate(self._within_limits(read, failure_log)):
+                if segmenter:
+                    segmenter.begin_command(position)  # may write what earlier commands have done
+                with self._command_span(item):
+                    entry, decision = self._decide(item, read)
+                    result = settlement.carry_out(item, entry, decision)  # may call the handler
+                if segmenter:
+                    segmenter.end_command(position)
+                settled.append((item, result))
+                if is_logged:
+                    self._log_settled(item, result)
+        if read.locked.service_locks:
+            read.locked.service_locks.end()
         self._watch_holders(read.wait_lists)
-        result = BatchResult(
-            settled,
-            unfinished=read.items[len(settled) :],
-            skipped_rows=locked.skipped_rows,
-            blocked_duplicates=read.blocked_duplicates,
-            joined_ready_lists=read.wait_lists.joined_ready_lists,
-            met_long_lock=settlement.waits.met_long_lock,
-            left_to_other_shards=settlement.runner.left_to_other_shards,
-            waited_seconds=waited_seconds,
-        )
-        return Settled(result, settlement.runner, settlement.waits, failure_log, locked.locked_at)
+        batch_result = _build_result(read, settlement, settled)
+        return Settled(batch_result, settlement, failure_log, read.locked.locked_at)
 
     def write(self, settled: Settled) -> Settled:
         """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
         batch = self._batch
         result = settled.result
         batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
-        with settled.runner.checking_follow_up_ids():
+        with settled.settlement.runner.checking_follow_up_ids():
             batch.write()
-        if settled.waits.met_lock:
+        if settled.settlement.waits.met_lock:
             self._shared.activity.note_lock_wait(settled.locked_at)
         return settled._replace(result=replace(result, next_due_at=batch.waiting.next_due_at))
 
@@ -364,25 +367,6 @@ class BatchTransaction:
         waits = Waits(batch, recorder, read.wait_lists, failure_log, activity, service_locks)
         return Settlement(batch, recorder, runner, failures, waits, self._observer)
 
-    def _settle_commands(
-        self, read: Read, settlement: Settlement, failure_log: FailureLog
-    ) -> list[tuple[DecodedMessage, CommandResult]]:
-        settled = []
-        segmenter = self._divide(read)
-        is_logged = self._observer is None and log.is_enabled_for(DEBUG)
-        with showing_commands(self._component, self._shared.activity, read.items):
-            for position, item in enumerate(self._within_limits(read, failure_log)):
-                if segmenter:
-                    segmenter.begin_command(position)  # may write what earlier commands have done
-                with self._command_span(item):
-                    result = self._settle_command(item, read, settlement)
-                if segmenter:
-                    segmenter.end_command(position)
-                settled.append((item, result))
-                if is_logged:
-                    self._log_settled(item, result)
-        return settled
-
     def _divide(self, read: Read) -> Segmenter | None:
         """Prepare the segments, if several handlers may run."""
         mode = self._mode
@@ -417,16 +401,15 @@ class BatchTransaction:
         queue = self._component.settings.command_queue
         return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
-    def _settle_command(
-        self, item: DecodedMessage, read: Read, settlement: Settlement
-    ) -> CommandResult:
+    def _decide(self, item: DecodedMessage, read: Read) -> tuple[InboxEntry | None, Decision]:
+        """Return a command's inbox entry, and the decision about the command."""
         inbox = self._batch.inbox
         entry = inbox.get(item.command_id)
         if entry and replaces_failed_event(item, entry, inbox, self._component.codec):
             inbox.discard(entry.command_id)
             entry = None
         decision = self._mode.decide(item, entry, read.wait_lists.state_of(item), read.context)
-        return settlement.carry_out(item, entry, decision)  # may call the handler
+        return entry, decision
 
     def _log_settled(self, item: DecodedMessage, result: CommandResult) -> None:
         log.debug(**command_log_line(self._component, item, "command settled", ending=result))
@@ -450,7 +433,7 @@ class BatchTransaction:
             if item.row and result != RETRYING:
                 shared.locked_commands.forget(item.command_id)
         row_ids = {item.row.id for item, _ in settled if item.row}
-        shared.activity.crash_counts.forget(row_ids - written.waits.kept_row_ids)
+        shared.activity.crash_counts.forget(row_ids - written.settlement.waits.kept_row_ids)
         is_light = self._batch.segment.savepoints is Savepoints.LIGHT
         needed_light = is_light and self._batch.needed_savepoints
         shared.planner.note_commit(len(settled), needed_savepoints=needed_light)
@@ -459,7 +442,7 @@ class BatchTransaction:
         """Write the log lines and warnings that had to wait for the commit."""
         failure_log = written.failure_log
         failure_log.write()
-        self._shared.mistakes.report(written.runner.advices)
+        self._shared.mistakes.report(written.settlement.runner.advices)
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in self._batch.lost_parts:
@@ -519,6 +502,25 @@ def _lock_rows_of_duplicates(
         return item.command_id in held_ids and item.incoming is None
 
     return list(filterfalse(is_blocked, items)), list(filter(is_blocked, items))
+
+
+def _build_result(
+    read: Read, settlement: Settlement, settled: Sequence[tuple[DecodedMessage, CommandResult]]
+) -> BatchResult:
+    locked = read.locked
+    waited_seconds = locked.waited_seconds
+    if locked.service_locks:
+        waited_seconds += locked.service_locks.waited_seconds
+    return BatchResult(
+        settled,
+        unfinished=read.items[len(settled) :],
+        skipped_rows=locked.skipped_rows,
+        blocked_duplicates=read.blocked_duplicates,
+        joined_ready_lists=read.wait_lists.joined_ready_lists,
+        met_long_lock=settlement.waits.met_long_lock,
+        left_to_other_shards=settlement.runner.left_to_other_shards,
+        waited_seconds=waited_seconds,
+    )
 
 
 def _build_context(component: Component, now: datetime) -> BatchContext:

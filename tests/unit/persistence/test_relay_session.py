@@ -257,7 +257,7 @@ def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgre
         late.write()
         pass_through(session, postgresql, 10_000)
         assert session.read_oldest(1) == []
-        late._transaction.commit()
+        late.transaction.commit()
         assert [row.message.message_id for row in session.read_oldest(1)] == ["late"]
         session.delete_outbox([row.id for row in session.read_oldest(1)])
         before = session._outbox_marks["event"].value

@@ -6,6 +6,7 @@ import pytest
 from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, select
 from sqlalchemy.orm import registry, relationship
 
+from persistence import UnitOfWork
 from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import CommandRefused, SavepointsRequired
@@ -65,7 +66,7 @@ def create_board(batch):
 
 def roll_back_a_visit(batch, savepoint):
     """Have the new board written inside the savepoint."""
-    batch.insert(visits, {"board": 1})
+    UnitOfWork(batch).insert(visits, {"board": 1})
     assert len(batch.session.execute(select(visits)).all()) == 1
     savepoint.rollback()
 

@@ -276,6 +276,7 @@ def test_factories_that_share_a_cache_are_all_called_for_a_new_segment(migrated_
 
     entry = replace(THING, listeners=(subscribing("first"), subscribing("second")))
     component = compose(settings(migrated_sqlite_url), [entry])
+    subscribers.clear()  # The start has tried the factories.
     with component.database, component.open_batch() as batch:
         dispatcher = component.handlers(batch)
         batch.begin_next_segment(Segment)

@@ -8,6 +8,7 @@ from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.statements import describe, names_table
+from persistence.unit_of_work import create_repository
 from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.own_sql import (
     Bug,
@@ -19,6 +20,7 @@ from tests.support.own_sql import (
     Safe,
     SafeDTO,
     Script,
+    Till,
     TillDTO,
     count,
     drawers,
@@ -271,19 +273,25 @@ def test_an_aggregate_is_written_although_the_project_empties_the_session(harnes
     assert (harness.column(safes.c.version), harness.column(drawers.c.coins)) == ([3], [1, 0])
 
 
+def repository_of_safes(unit):
+    return create_repository(unit, SafeDTO, Safe, "safe", removable=False)
+
+
 def test_a_rejection_after_saving_a_copy_needs_no_second_run(harness):
     def save_copy(unit):
-        identity_map = unit.identity_map(SafeDTO, "safe")
-        identity_map.put(SafeDTO(1, version=identity_map.get(1).version), [Safe.Used(script=0)])
+        repository = repository_of_safes(unit)
+        copy = Safe(SafeDTO(1, version=repository.version(1)))
+        repository.save(copy, [Safe.Used(script=0)])
 
     harness.apply(Script(kind="safe"))
-    harness.apply(Script(kind="safe"), Script(steps(save_copy, refuse), kind="safe"))
+    results = harness.apply(Script(kind="safe"), Script(steps(save_copy, refuse), kind="safe"))
+    assert results == ["applied", "rejected"]
     assert (harness.runs, harness.column(safes.c.version)) == (2, [2])
 
 
 def test_removing_a_new_child_needs_no_savepoints(harness):
     def add_and_remove(unit):
-        children = unit.identity_map(SafeDTO, "safe").get(1).drawers
+        children = repository_of_safes(unit).get(1).dto.drawers
         children.append(DrawerDTO(99, coins=0))
         children.pop()
 
@@ -317,7 +325,7 @@ def test_a_rollback_passes_over_a_released_savepoint(harness, inner, name):
 def test_an_aggregate_stays_locked_after_a_rollback_of_the_savepoint_that_loaded_it(harness):
     def count_unlocked(unit):
         with unit.session.begin_nested() as savepoint:
-            unit.identity_map(TillDTO, "till").get(2)
+            create_repository(unit, TillDTO, Till, "till", removable=False).get(2)
             savepoint.rollback()
         query = select(tills).where(tills.c.id == 2).with_for_update(skip_locked=True)
         return len(harness.database.read(query))
