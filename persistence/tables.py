@@ -254,9 +254,6 @@ retries = _table_with_serial_id(
     # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
     sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("attempt", sa.Integer),
-    #: Unused.
-    # The previous release reads it, so the column and its index go in the next one.
-    sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
     #: The error of the previous attempt, in one line. NULL if no attempt has failed.
     sa.Column("error", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     #: Why it waits: for a `lock`, another `attempt`, its `date` or its `turn`; or it is a `task`.
@@ -292,8 +289,6 @@ retries = _table_with_serial_id(
         **_partial_index_options("task_type IS NOT NULL"),
     ),
     sa.Index("ix_retries_tried", "component", **_partial_index_options(TRIED_TASK_SQL)),
-    # The next index replaces it. Dropping it would wait for backups, so it goes a release later.
-    sa.Index("ix_retries_undated", "component", **_partial_index_options(UNDATED_COMMAND_SQL)),
     sa.Index(
         "ix_retries_undated_order",
         "component",

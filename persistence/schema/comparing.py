@@ -36,6 +36,9 @@ from persistence.schema.sample_table import SAMPLE_TABLE_NAME
 from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.schema.table_check import check_tables_and_columns_exist
 
+# No code uses these columns, but 0.9 does not start without them. The next release can drop them.
+_RETIRED_COLUMNS = {("retries", "sends")}
+
 
 @dataclass(frozen=True)
 class SchemaComparison:
@@ -202,6 +205,8 @@ def _is_reflected(
     """Tell whether to read an object, given the schema and the name of each table."""
     if kind == "schema":
         return name is None or any(name == schema for schema, _ in places)
+    if kind == "column":
+        return (parents["table_name"], name) not in _RETIRED_COLUMNS
     return kind != "table" or (parents["schema_name"], name) in places
 
 

@@ -14,7 +14,7 @@ import psycopg
 import pytest
 from alembic import command
 from alembic.config import Config
-from sqlalchemy import select, text
+from sqlalchemy import Column, Integer, MetaData, select, text
 
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
@@ -28,6 +28,8 @@ from tests.support.retrying import LONG_AGO, read_due
 from tests.support.waiting import wait_for
 from worker.processing.processor import Processor
 
+OLD_RETRIES = retries.to_metadata(MetaData())
+OLD_RETRIES.append_column(Column("sends", Integer))
 OUTCOME = OutgoingMessage("thing.Created", "{}", "event", "first", 1, {"new-version": 1})
 
 
@@ -63,7 +65,7 @@ def store(database: Database, of_command: UUID, number: int = 2, **columns: Any)
         "command_id": of_command,
         "attempt": number,
     }
-    database.write(retries.insert(), row | columns)
+    database.write(OLD_RETRIES.insert(), row | columns)
 
 
 def store_question(database: Database, command_id: UUID, reply_to: str, **properties: str) -> None:
@@ -144,7 +146,8 @@ def test_a_row_that_a_relay_has_published_is_due_at_once(database):
     published, resend_at = known_command(database), database.now() + timedelta(minutes=50)
     store(database, published, sends=9, due_at=resend_at)
     store(database, known_command(database), due_at=resend_at)
-    assert [row["sends"] for row in migrated_rows(database)] == [0, 0]
+    migrate(database)
+    assert [row.sends for row in database.read(select(OLD_RETRIES.c.sends))] == [0, 0]
     assert [item.command_id for item in read_due(database)] == [published]
 
 

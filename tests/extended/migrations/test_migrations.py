@@ -325,7 +325,6 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_retries_sent",
         "ix_retries_tasks",
         "ix_retries_tried",
-        "ix_retries_undated",
         "ix_retries_deadlines",
         "ix_retries_sample",
         "ix_retries_undated_order",

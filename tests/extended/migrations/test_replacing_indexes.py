@@ -54,3 +54,28 @@ def test_a_step_that_waits_for_a_reader_stops_no_command_and_can_be_repeated(
         reader.execute(text("COMMIT"))
         migrate(Database(url))
         assert owner.execute(SELECT_DUE_INDEXES).all() == [("ix_retries_due", True, True)]
+
+
+def test_the_drop_of_an_index_stops_no_command_and_can_be_repeated(postgresql_copies):
+    url = postgresql_copies().url
+    select_index = text("SELECT to_regclass('ix_retries_undated')")
+    with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
+        owner.execute(text("CREATE INDEX ix_retries_undated ON retries (component)"))
+        owner.execute(text("UPDATE alembic_version SET version_num = 'c034'"))
+        reader.execute(text("BEGIN"))
+        reader.execute(text("SELECT count(*) FROM retries"))
+        migration = pool.submit(migrate, Database(url))
+        step = {"step": "%DROP INDEX%"}
+        wait_for(lambda: owner.scalar(SELECT_WAITING_STEP, step), "the wait", 60)
+        pid = owner.scalar(SELECT_WAITING_STEP, step)
+
+        owner.execute(text("SET lock_timeout = '1s'"))
+        owner.execute(STORE_COMMAND)
+        owner.execute(text("SELECT pg_cancel_backend(:pid)"), {"pid": pid})
+        with pytest.raises(PersistenceError):
+            migration.result(timeout=30)
+        assert owner.scalar(select_index) is not None
+
+        reader.execute(text("COMMIT"))
+        migrate(Database(url))
+        assert owner.scalar(select_index) is None

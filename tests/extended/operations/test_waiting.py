@@ -202,7 +202,7 @@ def test_a_time_in_the_past_is_now(scenario, kinds):
 def test_what_an_older_release_has_sent_can_be_moved(scenario):
     received = scenario.failed()
     with scenario.database.engine.begin() as connection:
-        connection.execute(retries.update().values(sends=1))
+        connection.execute(text("UPDATE retries SET sends = 1"))
     later = datetime(2100, 1, 1, tzinfo=UTC)
     assert reschedule(scenario.database, "tests", [received.command_id], later) == {
         received.command_id
