@@ -1,8 +1,5 @@
-"""`Rate`, the value of a task handler's `rate_limit`, and the check of that attribute."""
+"""`Rate`, the value of a task handler's `rate_limit`."""
 
-import inspect
-import sys
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
@@ -66,28 +63,10 @@ class Rate:
         return f"{self.limit:,} {period}"
 
 
-def check_rate_limit(handler: type[Any], base: type[Any]) -> None:
-    """Raise `DefinitionError` for a `rate_limit` that is meant as a limit, but would limit nothing.
-
-    A class may use that name for a purpose of its own, which its source shows.
-    """
-    value = inspect.getattr_static(handler, "rate_limit")
-    own_classes = set(handler.__mro__) - set(base.__mro__)
-    source = "".join(map(_source_of, own_classes))
-    is_computed = hasattr(type(value), "__get__") or "self.rate_limit =" in source
-    modules = (sys.modules.get(cls.__module__) for cls in own_classes)
-    if is_computed:
-        is_mistake = any(getattr(module, "Rate", None) is Rate for module in modules)
-    else:
-        is_mistake = not isinstance(value, Rate | None) and ".rate_limit" not in source
-    if is_mistake:
-        raise DefinitionError(
-            f"{qualified_class_name(handler)}.rate_limit must be a `Rate` in the body of the class,"
-            " such as `rate_limit = Rate(100, per=timedelta(minutes=1))`. All instances share it."
-        )
-
-
-def _source_of(cls: type[Any]) -> str:
-    with suppress(OSError, TypeError):  # The class has no source file.
-        return inspect.getsource(cls)
-    return ""
+def wrong_rate_limit_error(handler: type[Any]) -> DefinitionError:
+    """Return the error for a `rate_limit` that would limit nothing."""
+    return DefinitionError(
+        f"{qualified_class_name(handler)}.rate_limit must be a `Rate` or None in the body of the"
+        " class, such as `rate_limit = Rate(100, per=timedelta(minutes=1))`. All instances share"
+        " it. If your attribute means something else, give it another name."
+    )

@@ -18,7 +18,7 @@ from schemas.base import CommandSchema
 from worker.definition.async_clients import is_coroutine_method
 from worker.definition.async_task_handler import AsyncTaskHandler
 from worker.definition.give_up import check_give_up_methods, give_up_methods
-from worker.definition.rate import check_rate_limit
+from worker.definition.rate import Rate, wrong_rate_limit_error
 from worker.definition.task_handler import TaskHandler, TaskHandlerClass, sorted_task_classes
 from worker.runtime.exceptions import SettingsError
 
@@ -26,7 +26,7 @@ MAX_CONCURRENCY = 1000
 MAX_TIMEOUT = timedelta(days=365)
 
 # The worker can do without these.
-_NAMES_THAT_MAY_BE_HIDDEN = {"context", "database", "owns", "rate_limit"}
+_NAMES_THAT_MAY_BE_HIDDEN = {"context", "database", "owns"}
 
 
 def check_task_handler(handler: Any) -> None:
@@ -58,7 +58,6 @@ def check_task_handler(handler: Any) -> None:
     if issubclass(handler, AsyncTaskHandler):
         _check_async_handler(handler)
     _check_handler_attributes(handler)
-    check_rate_limit(handler, base)
     _check_handler_schemas(handler)
     try:
         signature(handler).bind("settings", "queries")
@@ -147,6 +146,8 @@ def _check_handler_attributes(handler: TaskHandlerClass) -> None:
             f"{name}.retry_for must be a timedelta that is not negative, such as"
             " `timedelta(hours=12)`."
         )
+    if not isinstance(inspect.getattr_static(handler, "rate_limit"), Rate | None):
+        raise wrong_rate_limit_error(handler)
     if not isinstance(handler.schemas, tuple | list):
         raise DefinitionError(f"{name}.schemas must be a tuple. Add a comma after its entry.")
 

@@ -31,7 +31,7 @@ from worker.definition.async_clients import (
     shared_client_advice,
 )
 from worker.definition.give_up import give_up_methods
-from worker.definition.rate import Rate
+from worker.definition.rate import Rate, wrong_rate_limit_error
 from worker.definition.retry_later import raise_if_unanimous
 from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
@@ -97,6 +97,13 @@ class BaseTaskHandler(Generic[SettingsT]):
         context = FallbackAttribute(lambda handler: handler._context_of_task)
         database = FallbackAttribute(_database_of)
         owns = FallbackAttribute(_owns_of)
+
+        # A type checker that saw this method would accept the assignment of any attribute.
+        def __setattr__(self, name: str, value: object) -> None:
+            # Claims read the limit of the class, so that of an instance would limit nothing.
+            if name == "rate_limit" and value != type(self).rate_limit:
+                raise wrong_rate_limit_error(type(self))
+            super().__setattr__(name, value)
 
     _context_of_task = CommandContext()
     _methods: ClassVar[dict[type[Task], Callable[[Any, Any], object]]] = {}
@@ -324,13 +331,12 @@ TaskHandlerClass = type[BaseTaskHandler[Any]]
 
 
 def rate_limit_of(handler: TaskHandlerClass) -> Rate | None:
-    """Return the rate limit of a class, which may use that name for something else."""
-    return handler.rate_limit if isinstance(handler.rate_limit, Rate) else None
+    return handler.rate_limit
 
 
 def pace_of(handler: TaskHandlerClass) -> Pace | None:
     """Return the rate limit of a class in the form in which claims apply it."""
-    rate = rate_limit_of(handler)
+    rate = handler.rate_limit
     if rate is None:
         return None
     return Pace(qualified_class_name(handler), rate.limit, rate.per.total_seconds())

@@ -14,7 +14,6 @@ from domain.introspection import DefinitionError
 from persistence.stored_messages import StoredCommand
 from schemas.errors import CatalogueError
 from worker import Component, compose, read_settings
-from worker.definition.task_handler import rate_limit_of
 from worker.operations.decoding import decode_stored_command
 from worker.runtime.exceptions import SettingsError
 
@@ -164,10 +163,15 @@ MISTAKES = {
         DefinitionError,
         "in the body of the class",
     ),
-    "a rate of the instance": (
-        payments_with("def prepare(self): self.rate_limit = Rate(1, timedelta(days=1))"),
+    "a number that the class reads as rate": (
+        payments_with("rate_limit = 5\n    def pause(self): return 1 / self.rate_limit"),
         DefinitionError,
-        "in the body of the class",
+        "give it another name",
+    ),
+    "a number in a property as rate": (
+        "del Rate\n" + payments_with("@property\n    def rate_limit(self): return 5"),
+        DefinitionError,
+        "Own.rate_limit must be a `Rate` or None",
     ),
     "a rate of 0": (
         payments_with("rate_limit = Rate(0, per=timedelta(seconds=1))"),
@@ -364,15 +368,19 @@ def test_an_upcaster_converts_a_task_that_an_earlier_release_has_stored(start):
     assert component.codec.encode(task)[:2] == ("task.Charge", 2)
 
 
-@pytest.mark.parametrize(
-    "body",
-    [
-        "rate_limit = 5\n    def pause(self): return 1 / self.rate_limit",
-        "@property\n    def rate_limit(self): return 5",
-    ],
-    ids=["a value that it reads", "a property"],
-)
-def test_a_class_may_have_a_rate_limit_of_its_own_kind(start, body):
-    assert (
-        rate_limit_of(start("del Rate\n" + payments_with(body)).definition.task_handlers[0]) is None
-    )
+@pytest.mark.parametrize("value", ["Rate(1, timedelta(days=1))", "5", "None"])
+@pytest.mark.parametrize("base", ["TaskHandler", "AsyncTaskHandler"])
+def test_an_instance_cannot_be_given_a_rate_limit(start, base, value):
+    body = f"rate_limit = Rate(9, timedelta(1))\n    def prepare(self): self.rate_limit = {value}"
+    source = payments_with(body) if base == "TaskHandler" else async_handler_with(body)
+    (handler,) = start(source).definition.task_handlers
+    with pytest.raises(
+        DefinitionError, match=r"Own\.rate_limit must be .* in the body of the class"
+    ):
+        handler(None, None).prepare()
+
+
+def test_a_dataclass_may_have_its_rate_limit_as_a_field(start):
+    fields = "settings: object; queries: object; rate_limit: Rate = Rate(9, timedelta(1))"
+    (handler,) = start("@dataclass\n" + payments_with(fields)).definition.task_handlers
+    assert handler(None, None).rate_limit.limit == 9
