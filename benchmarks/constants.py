@@ -13,13 +13,6 @@ SQL_WAIT_SECONDS = 0.005
 RESULT_PREFIX = "result of "
 
 
-class CoroutineKind(StrEnum):
-    """Where the coroutines of a task handler run."""
-
-    ON_ONE_LOOP = "AsyncTaskHandler"
-    IN_THREADS = "coroutines in threads"
-
-
 class HandlerBase(StrEnum):
     """The base class of a task handler."""
 

@@ -7,7 +7,7 @@ from itertools import product
 
 from benchmarks.backlog import backlog
 from benchmarks.billing import measure as billing
-from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
+from benchmarks.constants import Garbage, HandlerBase
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.handlers import measure as handlers
@@ -163,7 +163,7 @@ class Parts:
     def tasks(self) -> None:
         """Measure the rate of slow tasks, the idle latency of empty ones, and many coroutines."""
         seconds, entities = self.settings.seconds, self.settings.entities
-        with self.screen.part("tasks", (2 + len(CoroutineKind)) * self.settings.rounds):
+        with self.screen.part("tasks", 3 * self.settings.rounds):
             for number in range(1, self.settings.rounds + 1):
                 with self.screen.run(f"{number}: slow tasks") as progress:
                     rate = measure_task_rate(seconds, entities, self.servers, progress)
@@ -171,16 +171,15 @@ class Parts:
                     wait = measure_task_latency(seconds, entities, self.servers)
                 self.screen.say(f"{number}: {rate:,.0f} slow tasks/s, empty {wait * 1e3:.1f} ms")
                 self.results.tasks.append(TaskMeasurement(rate, wait))
-                for kind in CoroutineKind:
-                    self._coroutines(f"{number}: {kind}", kind)
+                self._coroutines(f"{number}: coroutines")
 
-    def _coroutines(self, label: str, kind: CoroutineKind) -> None:
+    def _coroutines(self, label: str) -> None:
         seconds, entities = self.settings.seconds, self.settings.entities
         with self.screen.run(label) as progress:
-            measured = measure_coroutines(kind, seconds, entities, self.servers, progress)
+            measured = measure_coroutines(seconds, entities, self.servers, progress)
         microseconds = measured.cpu_seconds * 1e6
         self.screen.say(f"{label}: {measured.rate:,.0f} tasks/s, {microseconds:,.0f} µs of CPU")
-        self.results.coroutines.setdefault(kind, []).append(measured)
+        self.results.coroutines.append(measured)
 
     def memory(self) -> None:
         """Measure the size of a task process whose tasks leave large garbage, in one round."""

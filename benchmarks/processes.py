@@ -1,7 +1,6 @@
 """Processes of a run: started, watched, their CPU time read, stopped by pid."""
 
 import os
-import resource
 import signal
 import subprocess
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -103,12 +102,6 @@ def peak_memory(pid: int) -> int:
 
 def count_descriptors(pid: int) -> int:
     return sum(1 for _ in Path(f"/proc/{pid}/fd").iterdir())
-
-
-def raise_descriptor_limit(pid: int) -> None:
-    """Let a process open as many file descriptors as its hard limit allows."""
-    _, hard_limit = resource.prlimit(pid, resource.RLIMIT_NOFILE)
-    resource.prlimit(pid, resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
 
 
 def listener(port: int) -> int | None:

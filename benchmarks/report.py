@@ -164,17 +164,16 @@ def _tasks(results: Results) -> Sheet:
 
 
 def _coroutines(results: Results) -> Sheet:
-    lines = []
-    for kind, rounds in results.coroutines.items():
-        rates = [each.rate for each in rounds]
-        rate = median(rates)
-        spread = f"{min(rates):,.0f} to {max(rates):,.0f}"
-        microseconds = median(each.cpu_seconds for each in rounds) * 1e6
-        megabytes = median(each.peak_bytes for each in rounds) / 1e6
-        descriptor_count = median(each.peak_descriptor_count for each in rounds)
-        rate_cells = f"{rate:,.0f}", spread, f"{rate / MAX_COROUTINES_PER_SECOND:.2f}"
-        cost_cells = f"{microseconds:,.0f}", f"{megabytes:,.0f}", f"{descriptor_count:,.0f}"
-        lines.append([kind, *rate_cells, *cost_cells])
+    rounds = results.coroutines
+    rates = [each.rate for each in rounds]
+    rate = median(rates)
+    spread = f"{min(rates):,.0f} to {max(rates):,.0f}"
+    microseconds = median(each.cpu_seconds for each in rounds) * 1e6
+    megabytes = median(each.peak_bytes for each in rounds) / 1e6
+    descriptor_count = median(each.peak_descriptor_count for each in rounds)
+    rate_cells = f"{rate:,.0f}", spread, f"{rate / MAX_COROUTINES_PER_SECOND:.2f}"
+    cost_cells = f"{microseconds:,.0f}", f"{megabytes:,.0f}", f"{descriptor_count:,.0f}"
+    lines = [["AsyncTaskHandler", *rate_cells, *cost_cells]]
     title = f"One task process: {COROUTINE_COUNT:,} tasks of {MEAN_COROUTINE_SECONDS:g} s at once"
     share = f"share of {MAX_COROUTINES_PER_SECOND:,.0f}/s"
     header = ["class", "tasks/s", "spread", share, "CPU µs a task", "peak MB", "peak descriptors"]

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from statistics import median
 
-from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
+from benchmarks.constants import Garbage, HandlerBase
 from benchmarks.growth import Case
 from benchmarks.handlers.cases import HandlerCase
 from benchmarks.handlers.measure import Comparison, Speed
@@ -30,7 +30,7 @@ class Results:
     billing: dict[float, dict[str, list[Speed]]] = field(default_factory=dict)
     handler_cpu: dict[HandlerCase, list[tuple[float, float]]] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
-    coroutines: dict[CoroutineKind, list[CoroutineMeasurement]] = field(default_factory=dict)
+    coroutines: list[CoroutineMeasurement] = field(default_factory=list)
     task_memory: dict[tuple[HandlerBase, Garbage], MemoryMeasurement] = field(default_factory=dict)
     orders: dict[str, list[OrderMeasurement]] = field(default_factory=dict)
     scaling: dict[tuple[str, int], list[float]] = field(default_factory=dict)

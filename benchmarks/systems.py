@@ -3,7 +3,7 @@
 import sys
 from dataclasses import dataclass, field, replace
 
-from benchmarks.constants import THREAD_COUNT, CoroutineKind, Garbage, HandlerBase
+from benchmarks.constants import THREAD_COUNT, Garbage, HandlerBase
 from benchmarks.peers.environment import programs
 
 
@@ -153,10 +153,11 @@ def system_with_tasks(
     return System(name="tasks", programs=programs, environment=environment)
 
 
-def system_with_coroutines(kind: CoroutineKind) -> System:
+def system_with_coroutines() -> System:
     """Return a relay, a consumer and a task process, where each task awaits a random sleep."""
-    environment = {"AGGREGATES": "benchmarks.task_aggregate", "BENCH_COROUTINE_KIND": kind}
-    return System(name=kind, programs=(RELAY, TASK_PROCESS, CONSUMER), environment=environment)
+    environment = {"AGGREGATES": "benchmarks.task_aggregate", "BENCH_COROUTINES": "1"}
+    programs = (RELAY, TASK_PROCESS, CONSUMER)
+    return System(name="coroutines", programs=programs, environment=environment)
 
 
 def system_with_garbage(base: HandlerBase, garbage: Garbage, provider_url: str) -> System:

@@ -13,7 +13,6 @@ from benchmarks.constants import (
     MEAN_COROUTINE_SECONDS,
     RESULT_PREFIX,
     THREAD_COUNT,
-    CoroutineKind,
 )
 from domain import Change, Command, CommandHandler, InternalCommand, Task, handles
 from domain.entity import Entity, EntityID
@@ -82,33 +81,15 @@ class SleepingProvider(TaskHandler):
         return StoreResult(entity_id=task.entity_id, value=RESULT_PREFIX + task.value)
 
 
-class ProviderOnOneLoop(AsyncTaskHandler):
+class AwaitingProvider(AsyncTaskHandler):
     concurrency = COROUTINE_COUNT
 
     @handles(CallProvider)
     async def call(self, task: CallProvider) -> StoreResult:
-        return await _answer_after_random_sleep(task)
+        # With equal times, the tasks would end in waves, and be recorded in a few large batches.
+        await asyncio.sleep(MEAN_COROUTINE_SECONDS * CHANCE.uniform(0.5, 1.5))
+        return StoreResult(entity_id=task.entity_id, value=RESULT_PREFIX + task.value)
 
-
-class ProviderInThreads(TaskHandler):
-    concurrency = COROUTINE_COUNT
-
-    @handles(CallProvider)
-    async def call(self, task: CallProvider) -> StoreResult:
-        return await _answer_after_random_sleep(task)
-
-
-async def _answer_after_random_sleep(task: CallProvider) -> StoreResult:
-    # With equal times, the tasks would end in waves, and be recorded in a few large batches.
-    await asyncio.sleep(MEAN_COROUTINE_SECONDS * CHANCE.uniform(0.5, 1.5))
-    return StoreResult(entity_id=task.entity_id, value=RESULT_PREFIX + task.value)
-
-
-_PROVIDER_BY_KIND = {
-    None: SleepingProvider,
-    CoroutineKind.ON_ONE_LOOP: ProviderOnOneLoop,
-    CoroutineKind.IN_THREADS: ProviderInThreads,
-}
 
 AGGREGATES = (Aggregate(name="entity", handler=EntityHandlerWithTasks, snapshot=True),)
-TASK_HANDLERS = (_PROVIDER_BY_KIND[os.environ.get("BENCH_COROUTINE_KIND")],)
+TASK_HANDLERS = (AwaitingProvider if "BENCH_COROUTINES" in os.environ else SleepingProvider,)

@@ -11,14 +11,12 @@ from benchmarks.constants import (
     MEAN_COROUTINE_SECONDS,
     RESULT_PREFIX,
     THREAD_COUNT,
-    CoroutineKind,
 )
 from benchmarks.latency import WARM_UP, send_at_rate
 from benchmarks.processes import (
     count_descriptors,
     cpu_seconds,
     peak_memory,
-    raise_descriptor_limit,
     wait_until,
 )
 from benchmarks.servers import Servers
@@ -128,12 +126,12 @@ def measure_task_latency(seconds: float, entities: int, servers: Servers) -> flo
 
 
 def measure_coroutines(
-    kind: CoroutineKind, seconds: float, entities: int, servers: Servers, progress: Progress
+    seconds: float, entities: int, servers: Servers, progress: Progress
 ) -> CoroutineMeasurement:
     """Measure a backlog whose steady state lasts `seconds`, at the rate that is allowed."""
     steady_count = round(MAX_COROUTINES_PER_SECOND * seconds)
     workload = Workload(RAMP_UP_TASK_COUNT + steady_count + TAIL_TASK_COUNT, entities)
-    samples = sample_backlog(system_with_coroutines(kind), workload, servers, progress)
+    samples = sample_backlog(system_with_coroutines(), workload, servers, progress)
     return summarize(samples, len(workload))
 
 
@@ -168,7 +166,6 @@ def _run_stored_tasks(here: Stage, progress: Progress) -> list[Sample]:
     samples: list[Sample] = []
     with here.processes([TASK_PROCESS]) as (process,):
         process.start()
-        raise_descriptor_limit(process.pid)  # The event loop of each thread needs three.
         wait_until(lambda: process.is_ready, "the task process", 60)
 
         def take_sample() -> int:

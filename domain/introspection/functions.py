@@ -49,6 +49,14 @@ def check_is_synchronous(function: object, subject: str) -> None:
         )
 
 
+def has_async_layer(function: object) -> bool:
+    """Tell whether a function is `async`, with or without `yield`, or wraps one that is."""
+    called = called_function(function)
+    if inspect.iscoroutinefunction(called) or inspect.isasyncgenfunction(called):
+        return True
+    return hasattr(called, "__wrapped__") and has_async_layer(called.__wrapped__)
+
+
 def check_is_no_generator(function: object, subject: str) -> None:
     """Raise `DefinitionError` if a function that must return one value has a `yield`."""
     if inspect.isgeneratorfunction(called_function(function)):

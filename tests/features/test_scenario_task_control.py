@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from domain import DomainError, handles
+from domain.introspection import DefinitionError
 from persistence.tables import dead_letters
 from tests.sample import with_tasks
 from tests.sample.with_tasks import Book, Charge, Confirm, Decline
@@ -31,22 +32,41 @@ class Payments(TaskHandler):
     retry_for = 5 * MINUTE
 
     @handles(Charge)
-    async def charge(self, task: Charge) -> Confirm:
-        await provider.answer()
+    def charge(self, task: Charge) -> Confirm:
+        provider.answer()
         return Confirm(booking_id=task.booking_id)
 
     @on_give_up(Charge)
-    async def decline(self, task: Charge, reason: str) -> Decline:
+    def decline(self, task: Charge, reason: str) -> Decline:
         provider.give_ups.append((task, reason))
-        await provider.answer()
+        provider.answer()
         return Decline(booking_id=task.booking_id)
 
 
 class AsyncPayments(AsyncTaskHandler):
     timeout = Payments.timeout
     retry_for = Payments.retry_for
-    charge = Payments.charge
-    decline = Payments.decline
+
+    @handles(Charge)
+    async def charge(self, task: Charge) -> Confirm:
+        await provider.answer_async()
+        return Confirm(booking_id=task.booking_id)
+
+    @on_give_up(Charge)
+    async def decline(self, task: Charge, reason: str) -> Decline:
+        provider.give_ups.append((task, reason))
+        await provider.answer_async()
+        return Decline(booking_id=task.booking_id)
+
+
+class ReturningCoroutines(Payments):
+    @handles(Charge)
+    def charge(self, task):
+        return provider.answer_async()
+
+    @on_give_up(Charge)
+    def decline(self, task, reason):
+        return provider.answer_async()
 
 
 class Provider:
@@ -54,15 +74,19 @@ class Provider:
         self.troubles: list[Exception | str] = []
         self.give_ups: list[tuple[Charge, str]] = []
 
-    async def answer(self) -> None:
-        trouble = self.troubles.pop(0) if self.troubles else None
-        if trouble == "hang":
+    def answer(self) -> None:
+        if self.troubles:
+            raise self.troubles.pop(0)
+
+    async def answer_async(self) -> None:
+        if self.troubles[:1] == ["hang"]:
+            del self.troubles[0]
             await asyncio.Event().wait()
-        if isinstance(trouble, Exception):
-            raise trouble
+        self.answer()
 
 
 provider = Provider()
+only_coroutines = pytest.mark.parametrize("handler", [AsyncPayments])
 
 
 @pytest.fixture(params=[Payments, AsyncPayments])
@@ -96,6 +120,26 @@ def letter_kinds(tester):
     return [letter.kind for letter in database.read(dead_letters.select())]
 
 
+def test_a_scenario_refuses_a_coroutine_in_a_task_handler(monkeypatch):
+    handler = type("Own", (TaskHandler,), {"charge": AsyncPayments.charge})
+    monkeypatch.setenv("AGGREGATES", with_tasks.__name__)
+    monkeypatch.setattr(with_tasks, "TASK_HANDLERS", (handler,))
+    with pytest.raises(DefinitionError, match=r"Own\.charge is `async`.* `AsyncTaskHandler`"):
+        World(Facade(with_tasks.BOOKING, MemoryBackend())).handle(Book(booking_id=BOOKING_ID))
+
+
+@pytest.mark.parametrize("handler", [ReturningCoroutines])
+def test_a_plain_method_that_returns_a_coroutine_fails_its_attempt(booked):
+    (charge,) = booked.tasks
+    with pytest.raises(TypeError, match="`AsyncTaskHandler`"):
+        booked.run_task(charge)
+    assert booked.tasks == [charge]
+    with pytest.raises(TypeError, match="`AsyncTaskHandler`"):
+        booked.give_up(charge)
+    assert len(booked.tasks) == 1
+
+
+@only_coroutines
 def test_a_coroutine_runs_and_is_cancelled_at_its_timeout(booked):
     (charge,) = booked.tasks
     provider.troubles = ["hang", TimeoutError("of the client")]
@@ -107,11 +151,15 @@ def test_a_coroutine_runs_and_is_cancelled_at_its_timeout(booked):
     assert waiting_classes(booked) == [Confirm]
 
 
-def test_an_async_test_awaits_each_end_of_an_attempt(booked):
+@pytest.mark.parametrize(
+    ("handler", "trouble", "error"),
+    [(Payments, ConnectionError(), ConnectionError), (AsyncPayments, "hang", TaskTimeout)],
+)
+def test_an_async_test_awaits_each_end_of_an_attempt(booked, trouble, error):
     async def test() -> None:
         (charge,) = booked.tasks
-        provider.troubles = ["hang", RetryLater(after=timedelta(0)), Refused("no")]
-        with pytest.raises(TaskTimeout):
+        provider.troubles = [trouble, RetryLater(after=timedelta(0)), Refused("no")]
+        with pytest.raises(error):
             await booked.run_task_async(charge)
         await booked.run_task_async(charge)
         assert booked.tasks == [charge]
@@ -137,7 +185,7 @@ def test_only_a_task_that_has_succeeded_is_completed(booked):
     assert booked.completed_tasks == [awaited, retried]
 
 
-def test_an_async_test_can_run_a_coroutine(booked):
+def test_an_async_test_can_run_a_task_without_awaiting_it(booked):
     async def test() -> None:
         booked.run_task(booked.tasks[0])
 
@@ -155,6 +203,7 @@ def test_a_deferred_task_is_due_again_at_its_time(booked):
     assert booked.tasks == [charge]
 
 
+@only_coroutines
 def test_a_group_of_deferrals_counts_as_the_longest(booked):
     (charge,) = booked.tasks
     requests = [RetryLater(after=MINUTE), ExceptionGroup("inner", [RetryLater(after=2 * MINUTE)])]
@@ -188,7 +237,9 @@ def test_give_up_makes_a_dead_letter_and_calls_the_method_with_the_task(booked):
         booked.give_up(charge)
 
 
-@pytest.mark.parametrize("is_in_group", [False, True])
+@pytest.mark.parametrize(
+    ("handler", "is_in_group"), [(Payments, False), (AsyncPayments, False), (AsyncPayments, True)]
+)
 def test_a_domain_error_calls_the_method_too(booked, is_in_group):
     refusal = Refused("No such card.")
     provider.troubles = [ExceptionGroup("calls", [refusal]) if is_in_group else refusal]

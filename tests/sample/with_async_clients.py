@@ -2,34 +2,34 @@
 
 import asyncio
 import os
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from datetime import timedelta
-from functools import cached_property
 
 import aiohttp
 import httpx
 
 from domain import handles
 from tests.sample.with_tasks import AGGREGATES, Charge, Confirm, make_table
-from worker import TaskHandler
+from worker import AsyncTaskHandler
 
 __all__ = ["AGGREGATES", "TASK_HANDLERS", "make_table"]
 
-HTTPX, AIOHTTP, TIMEOUT, FAILED_GATHER = range(4)
+HTTPX, AIOHTTP, TIMEOUT, FAILED_GROUP = range(4)
 URL = os.environ.get("PROVIDER_URL", "")
 
 
-class Payments(TaskHandler):
+class Payments(AsyncTaskHandler):
     concurrency = 4
     timeout = timedelta(seconds=1.5)
     retry_for = timedelta(0)
 
-    @cached_property
-    def httpx(self) -> httpx.AsyncClient:
-        return httpx.AsyncClient(verify=False)  # Loading certificates takes long.
-
-    @cached_property
-    def aiohttp(self) -> aiohttp.ClientSession:
-        return aiohttp.ClientSession()
+    @classmethod
+    @asynccontextmanager
+    async def lifespan(cls) -> AsyncIterator[None]:
+        client = httpx.AsyncClient(verify=False)  # Loading certificates takes long.
+        async with client as cls.httpx, aiohttp.ClientSession() as cls.aiohttp:
+            yield
 
     async def post(self, library: int, path: str) -> None:
         if library == HTTPX:
@@ -44,9 +44,14 @@ class Payments(TaskHandler):
             await self.post(task.amount, f"charges/{task.booking_id}")
             return Confirm(booking_id=task.booking_id)
         calls = [self.post(HTTPX, "hang"), self.post(AIOHTTP, "hang")]
-        if task.amount == FAILED_GATHER:
+        if task.amount == FAILED_GROUP:
             calls.append(self.post(task.booking_id % 2, "error"))
-        await asyncio.gather(*calls)
+        try:
+            async with asyncio.TaskGroup() as group:
+                for call in calls:
+                    group.create_task(call)
+        except ExceptionGroup as failures:
+            raise failures.exceptions[0] from None
         raise AssertionError("The provider has answered.")
 
 

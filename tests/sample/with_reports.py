@@ -1,6 +1,5 @@
 """Jobs whose handlers log, fail on request, and note their context. Sentry writes to a file."""
 
-import asyncio
 import json
 import logging
 import os
@@ -150,8 +149,7 @@ class Workers(TaskHandler):
     retry_for = timedelta(seconds=float(os.environ.get("RETRY_FOR", "1")))
 
     @handles(Work)
-    async def work(self, task: Work) -> Finish:
-        await asyncio.sleep(0)
+    def work(self, task: Work) -> Finish:
         note("task", task.job_id, self.context)
         misbehave("task", task, self.context)
         return Finish(job_id=task.job_id)

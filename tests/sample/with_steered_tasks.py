@@ -1,8 +1,8 @@
 """The scripted tasks with a rate, `RetryLater`, `@on_give_up` and coroutines.
 
 Further steps of a script: `later=SECONDS` raises `RetryLater`. With `CALL_ASYNC`, `sleep` awaits
-for ever, `thread` in another thread, `gather` beside a deferral, and `wait+…` blocks the event
-loop. A mail waits for its gate if `MAIL_WAITS` is set.
+for ever, and `thread` and `wait+…` wait in another thread. A mail waits for its gate if
+`MAIL_WAITS` is set.
 """
 
 import asyncio
@@ -17,7 +17,7 @@ from domain import handles
 from domain.follow_ups import FollowUp
 from tests.sample import with_scripted_tasks
 from tests.sample.with_scripted_tasks import MAX_WAIT_SECONDS, Call, Finish, Mail
-from worker import Rate, RetryLater, TaskHandler, on_give_up
+from worker import AsyncTaskHandler, Rate, RetryLater, TaskHandler, on_give_up
 from worker.tasks import process
 
 GIVEN_UP = "given up"
@@ -69,7 +69,11 @@ class Calls(with_scripted_tasks.Calls):
         return Finish(errand_id=task.errand_id, result=GIVEN_UP)
 
 
-class AsyncCalls(Calls):
+class AsyncCalls(AsyncTaskHandler):
+    concurrency = Calls.concurrency
+    timeout = Calls.timeout
+    retry_for = Calls.retry_for
+
     @handles(Call)
     async def call(self, task: Call) -> Any:
         _note("loop", task.errand_id, loop=id(asyncio.get_running_loop()))
@@ -77,14 +81,9 @@ class AsyncCalls(Calls):
         is_first_attempt = len(read_notes(_folder(), "loop", task.errand_id)) == 1
         if task.script == "sleep" and is_first_attempt:
             await self._sleep_for_ever(task.errand_id)
-        if task.script == "gather" and is_first_attempt:
-            await asyncio.gather(self._sleep_for_ever(task.errand_id), self._defer())
         if task.script == "thread":
             await asyncio.to_thread(_wait_while, lambda: True)
-        return super().call(task)
-
-    async def _defer(self) -> None:
-        raise RetryLater(after=timedelta(hours=1))
+        return await asyncio.to_thread(Calls(self.settings, self.queries).call, task)
 
     async def _sleep_for_ever(self, errand_id: int) -> None:
         try:
@@ -105,7 +104,7 @@ class Mails(TaskHandler):
         return Finish(errand_id=task.errand_id, result="mailed")
 
 
-class AsyncMails(TaskHandler):
+class AsyncMails(AsyncTaskHandler):
     @handles(Mail)
     async def mail(self, task: Mail) -> FollowUp:
         """Keep the class busy for ever, with attempts that overlap."""

@@ -17,7 +17,7 @@ from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
 from worker.console.pages import status
-from worker.definition import advice, async_clients, code_warnings, misnamed_lists
+from worker.definition import advice, code_warnings, misnamed_lists
 from worker.operations import doctor, verification
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import CheckFinding
@@ -40,7 +40,7 @@ def codes_in(path: Path) -> set[str]:
 DOCTOR_FOLDER = Path(doctor.__file__).parent
 _OTHER_FILES = [
     Path(module.__file__)
-    for module in (advice, async_clients, code_warnings, misnamed_lists, status, verification)
+    for module in (advice, code_warnings, misnamed_lists, status, verification)
 ]
 CODES = {code for path in (*DOCTOR_FOLDER.glob("*.py"), *_OTHER_FILES) for code in codes_in(path)}
 

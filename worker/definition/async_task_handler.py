@@ -45,7 +45,8 @@ class AsyncTaskHandler(BaseTaskHandler[SettingsT]):
     **What an attempt has started and not awaited goes on,** since it may belong to a shared client.
     That includes the other calls of a failed `asyncio.gather`, so prefer `asyncio.TaskGroup`. If
     all failed calls of a group have raised `RetryLater`, the longest time counts. If all have
-    raised a `DomainError`, the first counts.
+    raised a `DomainError`, the first counts. Cancelling an attempt does not end a program that it
+    has started, so kill that yourself.
 
     Args:
         settings: The project's own settings.

@@ -13,20 +13,12 @@ from schemas.checks import find_unpublished_fields
 from schemas.fields.parts import derived_attributes
 from worker.definition.advice import Advice, never_raising
 from worker.definition.component import ComponentDefinition
-from worker.definition.task_handler import derive_task_schemas, shared_client_warnings
+from worker.definition.task_handler import derive_task_schemas
 
 _ONLY_COMMANDS = " Only commands are checked, so give their fields that limit too."
 
 
 def code_warnings(definition: ComponentDefinition) -> list[Advice]:
-    """Return the `definition_warnings`, and those of async clients that threads may share."""
-    advices = definition_warnings(definition)
-    for handler in definition.task_handlers:
-        advices += shared_client_warnings(handler)
-    return advices
-
-
-def definition_warnings(definition: ComponentDefinition) -> list[Advice]:
     """Return the warnings of lists, limits and fields that a project declares without effect."""
     limits = ignored_limit_warnings(definition)
     return [*definition.misnamed_lists, *limits, *unpublished_field_warnings(definition)]

@@ -1,7 +1,7 @@
 """`@on_give_up`, its checks, and the type of the task that calls such a method."""
 
 from collections.abc import Callable, Collection
-from inspect import getmembers, isasyncgenfunction
+from inspect import getmembers
 from typing import Any, TypeVar
 
 from domain.introspection import DefinitionError
@@ -91,8 +91,6 @@ def check_give_up_methods(handler: type[Any], handled: Collection[type[Task]]) -
                 f"{subject}, and so is {first_name}. Remove one, or give an overriding method the"
                 " name of the one that it replaces."
             )
-        if isasyncgenfunction(method):
-            raise DefinitionError(f"{subject}, and is `async` with `yield`. Return a list instead.")
         try:
             signature(method).bind("self", "task", "reason")
         except TypeError as error:

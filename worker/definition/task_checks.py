@@ -1,7 +1,7 @@
 """Checks an entry of `TASK_HANDLERS` at the start."""
 
 import inspect
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -12,14 +12,19 @@ from domain.introspection.annotations import (
     qualified_class_name,
     signature,
 )
+from domain.introspection.functions import has_async_layer
 from domain.introspection.reflection import methods_decorated_with_handles
 from domain.messages import Task
 from schemas.base import CommandSchema
-from worker.definition.async_clients import is_coroutine_method
 from worker.definition.async_task_handler import AsyncTaskHandler
 from worker.definition.give_up import check_give_up_methods, give_up_methods
 from worker.definition.rate import Rate, wrong_rate_limit_error
-from worker.definition.task_handler import TaskHandler, TaskHandlerClass, sorted_task_classes
+from worker.definition.task_handler import (
+    ADVICE_ON_COROUTINES,
+    TaskHandler,
+    TaskHandlerClass,
+    sorted_task_classes,
+)
 from worker.runtime.exceptions import SettingsError
 
 MAX_CONCURRENCY = 1000
@@ -54,9 +59,11 @@ def check_task_handler(handler: Any) -> None:
                 " `Task`, or move the method to the handler of its aggregate."
             )
         _check_task_class(task)
-    _check_methods(handler, base)
+    _check_give_up_methods(handler, base)
     if issubclass(handler, AsyncTaskHandler):
         _check_async_handler(handler)
+    else:
+        _check_plain_handler(handler)
     _check_handler_attributes(handler)
     _check_handler_schemas(handler)
     try:
@@ -81,19 +88,33 @@ def _check_task_class(task: type[Task]) -> None:
         )
 
 
-def _check_methods(handler: TaskHandlerClass, base: TaskHandlerClass) -> None:
+def _check_give_up_methods(handler: TaskHandlerClass, base: TaskHandlerClass) -> None:
     name = qualified_class_name(handler)
-    for method_name, method in methods_decorated_with_handles(handler).items():
-        if inspect.isasyncgenfunction(method):
-            raise DefinitionError(
-                f"{name}.{method_name} is `async` with `yield`. Return a list instead."
-            )
     check_give_up_methods(handler, handler.tasks())
     for _, method_name, _ in give_up_methods(handler):
         if method_name in _needed_names(base):
             raise DefinitionError(
                 f"{name}.{method_name} is under `@on_give_up`, but hides"
                 f" `{base.__name__}.{method_name}`, which this handler needs. Rename the method."
+            )
+
+
+def _called_methods(
+    handler: type[TaskHandler[Any] | AsyncTaskHandler[Any]],
+) -> dict[str, Callable[..., object]]:
+    return {
+        "handle": handler.handle,
+        **methods_decorated_with_handles(handler),
+        **{name: method for _, name, method in give_up_methods(handler)},
+    }
+
+
+def _check_plain_handler(handler: type[TaskHandler[Any]]) -> None:
+    for name, method in _called_methods(handler).items():
+        if has_async_layer(method):
+            raise DefinitionError(
+                f"{qualified_class_name(handler)}.{name} is `async`, but a `TaskHandler` awaits"
+                f" nothing. {ADVICE_ON_COROUTINES}"
             )
 
 
@@ -104,13 +125,12 @@ def _check_async_handler(handler: type[AsyncTaskHandler[Any]]) -> None:
             f"{name} derives from both `TaskHandler` and `AsyncTaskHandler`. Keep only one of them"
             " among its bases."
         )
-    methods = {
-        "handle": handler.handle,
-        **methods_decorated_with_handles(handler),
-        **{method_name: method for _, method_name, method in give_up_methods(handler)},
-    }
-    for method_name, method in methods.items():
-        if not is_coroutine_method(method):
+    for method_name, method in _called_methods(handler).items():
+        if inspect.isasyncgenfunction(method):
+            raise DefinitionError(
+                f"{name}.{method_name} is `async` with `yield`. Return a list instead."
+            )
+        if not any(map(inspect.iscoroutinefunction, (method, inspect.unwrap(method)))):
             raise DefinitionError(
                 f"{name}.{method_name} is no coroutine, but its class is an `AsyncTaskHandler`."
                 " Write `async def`, and put blocking calls under `asyncio.to_thread`. Or move the"

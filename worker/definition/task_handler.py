@@ -1,10 +1,8 @@
 """A task handler: an entry of `TASK_HANDLERS`, and the schemas of its tasks."""
 
-import inspect
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
-from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.context import CommandContext
@@ -24,16 +22,8 @@ from persistence.engine.database import Database
 from persistence.waiting.tasks.rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
-from worker.definition.advice import Advice
-from worker.definition.async_clients import (
-    explaining_shared_clients,
-    is_coroutine_method,
-    shared_client_advice,
-)
 from worker.definition.give_up import give_up_methods
 from worker.definition.rate import Rate, wrong_rate_limit_error
-from worker.definition.retry_later import raise_if_unanimous
-from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 from worker.team import TeamSettings
@@ -49,6 +39,11 @@ else:
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
 Owns = Callable[[str | type[Any], AggregateId], bool]
+
+ADVICE_ON_COROUTINES = (
+    "Derive the class from `AsyncTaskHandler`, and write `async def` for all its methods under"
+    " `@handles` and `@on_give_up`. See docs/reference/tasks.md#coroutines."
+)
 
 
 @dataclass(frozen=True)
@@ -158,7 +153,7 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     Write one method under `@handles` for each class of task, and list the handler class in
     `TASK_HANDLERS`. The process `worker tasks` calls the method, which may do any input and output.
     It returns `None`, a command or a list of commands: these are its follow-ups, which are stored
-    in one transaction. For coroutines, use `AsyncTaskHandler`.
+    in one transaction. A method that is `async` is refused: use `AsyncTaskHandler` for those.
 
     A task runs at least once, always with the same `command_id`, until it succeeds or becomes a
     dead letter. Its result takes effect once. Attempts of one task may overlap, so give the other
@@ -185,36 +180,15 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     ends when it returns from the method.
 
     **Timeouts.** An attempt that exceeds `timeout` fails with `TaskTimeout`, whose traceback shows
-    where it was. The thread of a plain method is then *overdue*: it goes on, and counts against
-    `concurrency` until it returns. Its success still counts unless the task has ended, but its
-    exception is ignored. The thread of a coroutine is overdue if that has not ended two seconds
-    after its cancellation, because it blocks, ignores the cancellation or has a call in
-    `asyncio.to_thread`.
+    where it was. Its thread is then *overdue*: it goes on, and counts against `concurrency` until
+    it returns. Its success still counts unless the task has ended, but its exception is ignored.
 
     A class whose threads are all overdue begins no task. If that lasts five minutes, or if no other
     class can go on, the process lets the running attempts end, and exits with 70.
 
-    **Coroutines** run here too, but each thread keeps an event loop of its own, which also runs
-    between attempts. So they may block, but must share no async client or pool: that can lose
-    writes. If a method raises while calls that it has started are running, as with
-    `asyncio.gather`, they are cancelled. The thread then gets a new instance and a new loop, and
-    the connections of the old loop are closed.
-
     **Programs that a task starts.** Under `worker run` and `worker dev`, they are killed when the
     task process ends, unless they have left its process group, as with `start_new_session=True`. If
-    you start `worker tasks` yourself, that is left to the container or to systemd. Cancelling a
-    coroutine does not end its program, so kill that yourself.
-
-    ```python
-    async def run(*arguments: str) -> int:
-        program = await asyncio.create_subprocess_exec(*arguments)
-        try:
-            return await program.wait()
-        finally:
-            if program.returncode is None:
-                program.kill()
-                await program.wait()
-    ```
+    you start `worker tasks` yourself, that is left to the container or to systemd.
 
     **Outages of the database.** Running attempts go on, and their results stay in memory until the
     database takes them. If the process dies meanwhile, or if a lease ends and another process
@@ -228,8 +202,8 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     Attributes:
         concurrency: The number of threads for this class in each process. A slow provider
             therefore does not delay the tasks of other classes.
-        timeout: How long one attempt may take. A longer attempt counts as failed. A coroutine is
-            then cancelled, but a thread cannot be stopped: give blocking calls a shorter timeout.
+        timeout: How long one attempt may take. A longer attempt counts as failed. A thread cannot
+            be stopped, so give blocking calls a shorter timeout.
         rate_limit: How many attempts may begin in a period, over all processes. By default, any.
         retry_for: How long a failing task is retried, from its first attempt on. The pauses are
             those of `RETRY_DELAYS`, and the last one repeats. Then the task becomes a dead letter.
@@ -267,12 +241,11 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     """
 
     def handle(self, task: Task) -> list[FollowUp]:
-        """Run the method for a task, once and in this thread. A coroutine is run to its end.
+        """Run the method for a task, once and in this thread.
 
         Override this method in a base class to put code around each attempt, and return the result
-        of `super().handle(task)`. It is a plain method, even if those under `@handles` are
-        coroutines. It also gets the tasks that have no sender, so a header may be missing in
-        `context`. It does not surround a method under `@on_give_up`.
+        of `super().handle(task)`. It also gets the tasks that have no sender, so a header may be
+        missing in `context`. It does not surround a method under `@on_give_up`.
 
         Args:
             task: An instance of a class that a method names in `@handles`.
@@ -284,15 +257,6 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
             TypeError: No method handles the task, or it has returned something else than commands.
         """
         return _follow_ups_of_call(self, method_for(self, task), task)
-
-    @cached_property
-    def _event_loop_of_tasks(self) -> EventLoop:
-        return EventLoop()
-
-
-def event_loop_of(handler: TaskHandler[Any]) -> EventLoop:
-    """Return the loop that runs a handler's coroutines. Its clients are bound to that loop."""
-    return handler._event_loop_of_tasks
 
 
 def method_for(handler: BaseTaskHandler[Any], task: Task) -> Callable[..., Any]:
@@ -313,18 +277,34 @@ def call_give_up_method(handler: TaskHandler[Any], task: Task, reason: str) -> l
     return _follow_ups_of_call(handler, handler._give_up_methods[type(task)], task, reason)
 
 
+def call_handle(handler: TaskHandler[Any], task: Task) -> list[FollowUp]:
+    """Call `handle`, which a project may have overridden."""
+    follow_ups = handler.handle(task)
+    _refuse_awaitables(handler, task, follow_ups)
+    return follow_ups
+
+
 def _follow_ups_of_call(
-    handler: TaskHandler[Any], method: Callable[..., object], *arguments: object
+    handler: TaskHandler[Any], method: Callable[..., object], task: Task, *arguments: object
 ) -> list[FollowUp]:
-    result = method(handler, *arguments)
-    if inspect.isawaitable(result):
-        try:
-            with explaining_shared_clients(type(handler)):
-                result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
-        except ExceptionGroup as group:  # `asyncio.TaskGroup` wraps `RetryLater` and refusals.
-            raise_if_unanimous(group)
-            raise
+    result = method(handler, task, *arguments)
+    _refuse_awaitables(handler, task, result)
     return follow_ups_from_result(result, source=method.__qualname__)
+
+
+def _refuse_awaitables(handler: TaskHandler[Any], task: Task, result: object) -> None:
+    """Raise `TypeError` if a plain method has returned work that nothing would await."""
+    values = result if isinstance(result, list | tuple) else [result]
+    unawaited = [each for each in values if isinstance(each, Awaitable | AsyncGenerator)]
+    for each in unawaited:
+        if isinstance(each, Coroutine):
+            each.close()  # Python would otherwise warn that it was never awaited.
+    if unawaited:
+        raise TypeError(
+            f"The method of {qualified_class_name(type(handler))} for {type(task).__name__} has"
+            f" returned a value of the type {type(unawaited[0]).__name__}, but a `TaskHandler`"
+            f" awaits nothing. {ADVICE_ON_COROUTINES}"
+        )
 
 
 TaskHandlerClass = type[BaseTaskHandler[Any]]
@@ -353,13 +333,6 @@ def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callab
         *handler._give_up_methods.items(),
     ]
     return [method for handled, method in methods if issubclass(handled, task)]
-
-
-def shared_client_warnings(handler: TaskHandlerClass) -> list[Advice]:
-    """Return a warning if a class runs coroutines in several threads."""
-    has_threads = issubclass(handler, TaskHandler) and handler.concurrency > 1
-    has_coroutines = any(map(is_coroutine_method, methods_for_task(handler, Task)))
-    return [shared_client_advice(handler)] if has_threads and has_coroutines else []
 
 
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:

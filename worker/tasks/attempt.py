@@ -2,14 +2,12 @@
 
 import decimal
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from concurrent.futures import Future
 from contextlib import contextmanager
 from contextvars import Context, copy_context
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from math import inf
 from time import monotonic
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
@@ -27,7 +25,7 @@ from worker.definition.task_handler import (
     BaseTaskHandler,
     TaskHandler,
     call_give_up_method,
-    event_loop_of,
+    call_handle,
     set_context,
 )
 from worker.dispatch import ProjectCodeGuard
@@ -41,14 +39,12 @@ from worker.processing.failure_texts import (
 from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
 from worker.processing.headers import build_context
 from worker.processing.ownership import WrongShard
-from worker.runtime.event_loop import EventLoop, await_in_time
 from worker.runtime.exceptions import TaskTimeout
 from worker.runtime.logs.standard_logging import running_command
 from worker.settings import Settings
 from worker.tasks.giving_up import given_up_task_and_reason
 from worker.tasks.lifespan import Lifespan
-
-T = TypeVar("T")
+from worker.tasks.timeouts import await_in_time
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,37 +166,17 @@ class AttemptRunner(_Runner):
         super().__init__(component)
         self._create_handler = create_handler
         self._handler: TaskHandler[Any] | None = None
-        self._event_loop: EventLoop | None = None
-
-    @property
-    def cancels_at(self) -> float:
-        """The monotonic time at which its latest coroutine times out. Any thread may read this."""
-        return -inf if self._event_loop is None else self._event_loop.cancels_at
-
-    def wait_for(self, future: Future[T]) -> T:
-        """Return the result of a future. The handler's event loop keeps running meanwhile."""
-        if self._event_loop:
-            self._event_loop.run_until_done(future)
-        return future.result()
 
     def run(self, task: ClaimedTask) -> AttemptResult:
         """Run a task once. Every exception of the project's code becomes a result."""
         try:
             with self._guard:
-                self._discard_handler_if_broken()
                 if self._handler is None:
                     # It is created in the thread's context, which attempts copy.
                     self._handler = self._create_handler()
-                    self._event_loop = event_loop_of(self._handler)
             return isolated_context().run(self._handle, self._handler, task)
         except Exception as error:  # A handler can raise anything.
             return _failure_from_error(error)
-
-    def _discard_handler_if_broken(self) -> None:
-        if self._event_loop and self._event_loop.has_cancelled_leftovers:
-            broken_loop = self._event_loop
-            self._handler = self._event_loop = None
-            broken_loop.close()
 
     def _handle(self, handler: TaskHandler[Any], claimed: ClaimedTask) -> AttemptResult:
         with self._running(claimed) as message, self._guard:
@@ -283,7 +259,7 @@ def call_method(
     _give_context(handler, task, message, settings)
     if is_give_up_type(message.type or ""):
         return call_give_up_method(handler, *given_up_task_and_reason(task, message))
-    return handler.handle(task)
+    return call_handle(handler, task)
 
 
 async def await_method(

@@ -11,17 +11,12 @@ from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import Quit
 from worker.tasks.attempt import AsyncAttemptRunner, AttemptFailed, AttemptResult, FinishedAttempt
 from worker.tasks.lifespan import Lifespan
-from worker.tasks.pool import (
-    CANCELLATION_SECONDS,
-    HandOver,
-    Place,
-    Report,
-    RunningAttempt,
-    TaskPool,
-)
+from worker.tasks.pool import HandOver, Place, Report, RunningAttempt, TaskPool
 from worker.tasks.shared_loop import Job, SharedLoop
 from worker.tasks.stacks import frames_of_coroutine
 
+# A cancelled coroutine has this time to clean up, before it counts as overdue.
+CANCELLATION_SECONDS = 2.0
 # No attempt can end while the loop is blocked. But its failure must be recorded within its lease.
 MAX_OVERDUE_DELAY_SECONDS = 25.0
 CANCELLATION_AT_STOP_SECONDS = 0.2

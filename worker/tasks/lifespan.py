@@ -11,9 +11,9 @@ from worker.processing.failure_texts import (
     masked_error_class_and_message,
     traceback_without_messages,
 )
-from worker.runtime.event_loop import await_in_time
 from worker.runtime.exceptions import LifespanFailed
 from worker.runtime.logs.logger import log
+from worker.tasks.timeouts import await_in_time
 from worker.team import TeamSettings
 
 _Entered = asyncio.Future[Exception | None]  # It has the error, if entering has failed.

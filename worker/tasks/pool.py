@@ -22,9 +22,6 @@ from worker.runtime.logs.logger import log
 from worker.tasks.attempt import AttemptFailed, AttemptResult, FinishedAttempt, Succeeded
 from worker.tasks.stacks import format_frames, traceback_of
 
-# A cancelled coroutine has this time to clean up, before it counts as overdue.
-CANCELLATION_SECONDS = 2.0
-
 
 class Place(Protocol):
     """Runs one attempt after another. The main thread calls these methods."""

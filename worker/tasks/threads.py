@@ -1,21 +1,13 @@
 """The places of a `TaskHandler` class, which are threads."""
 
 from collections.abc import Callable
-from concurrent.futures import Future
-from math import inf
+from queue import SimpleQueue
 from threading import Thread
 from types import FrameType
 
 from worker.definition.task_handler import TaskHandlerClass
 from worker.tasks.attempt import AttemptRunner
-from worker.tasks.pool import (
-    CANCELLATION_SECONDS,
-    HandOver,
-    Place,
-    Report,
-    RunningAttempt,
-    TaskPool,
-)
+from worker.tasks.pool import HandOver, Place, Report, RunningAttempt, TaskPool
 from worker.tasks.stacks import frames_of_thread
 
 
@@ -44,26 +36,21 @@ class _TaskThread:
     ) -> None:
         self._create_runner = create_runner
         self._hand_over = hand_over
-        self._runner: AttemptRunner | None = None
-        self._next_attempt = Future[RunningAttempt]()
+        self._attempts = SimpleQueue[RunningAttempt]()
         self._thread = Thread(target=self._run_forever, name=name, daemon=True)
         self._thread.start()
 
     def give(self, attempt: RunningAttempt) -> None:
-        self._next_attempt.set_result(attempt)
+        self._attempts.put(attempt)
 
     def overdue_at(self, attempt: RunningAttempt) -> float:
-        cancels_at = self._runner.cancels_at if self._runner else -inf
-        # An earlier time is an earlier attempt's.
-        is_coroutine = cancels_at >= attempt.times_out_at
-        return cancels_at + CANCELLATION_SECONDS if is_coroutine else attempt.times_out_at
+        return attempt.times_out_at
 
     def frames(self) -> list[FrameType]:
         return frames_of_thread(self._thread)
 
     def _run_forever(self) -> None:
-        self._runner = self._create_runner()
+        runner = self._create_runner()
         while True:
-            attempt = self._runner.wait_for(self._next_attempt)
-            self._next_attempt = Future()
-            self._hand_over(Report(attempt, self._runner.run(attempt.task)))
+            attempt = self._attempts.get()
+            self._hand_over(Report(attempt, runner.run(attempt.task)))

@@ -8,11 +8,20 @@ from contextvars import ContextVar
 from functools import cache
 from typing import Any
 
+from domain.plain_errors import cause_of_error, plain_error
 from worker.definition.async_task_handler import AsyncTaskHandler
 from worker.tasks.attempt import isolated_context
 from worker.tasks.lifespan import Lifespan
 from worker.tasks.shared_loop import SharedLoop
 from worker.team import TeamSettings
+
+_WRONG_LOOP_MESSAGES = (
+    "attached to a different loop",
+    "bound to a different event loop",
+    "Event loop is closed",
+    "Timeout context manager should be used inside a task",  # aiohttp's words for it
+)
+_MAX_EXAMINED_ERRORS = 100
 
 _ClassAndLoop = tuple[type[AsyncTaskHandler[Any]], asyncio.AbstractEventLoop]
 
@@ -26,6 +35,24 @@ _kept_uses = ContextVar[list[AsyncExitStack] | None]("kept_uses", default=None)
 def loop_of_tests() -> SharedLoop:
     """Return one loop for all tests of the process, because a module's pool is bound to one."""
     return SharedLoop(place_count=1)
+
+
+def is_about_another_loop(error: BaseException) -> bool:
+    """Tell whether an error, a cause or a member is asyncio's error about another loop."""
+    pending = [error]
+    for _ in range(_MAX_EXAMINED_ERRORS):
+        if not pending:
+            break
+        current = pending.pop()
+        if type(current) is RuntimeError:
+            message = str(plain_error(current))
+            if any(each in message for each in _WRONG_LOOP_MESSAGES):
+                return True
+        if type(current) is ExceptionGroup:
+            pending += current.exceptions
+        if (cause := cause_of_error(current)) is not None:
+            pending.append(cause)
+    return False
 
 
 @asynccontextmanager

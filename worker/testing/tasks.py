@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -17,18 +17,11 @@ from persistence.engine.database import Database
 from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.definition.async_clients import find_wrong_loop_error
 from worker.definition.async_task_handler import AsyncTaskHandler
 from worker.definition.retry_later import RetryLater
-from worker.definition.task_handler import (
-    TaskQueries,
-    check_task_handler_settings,
-    event_loop_of,
-    shared_client_warnings,
-)
+from worker.definition.task_handler import TaskQueries, check_task_handler_settings
 from worker.processing import ownership
 from worker.processing.follow_ups import FollowUpEncoder
-from worker.runtime.event_loop import await_in_time
 from worker.tasks.attempt import (
     AttemptResult,
     FinishedAttempt,
@@ -39,11 +32,11 @@ from worker.tasks.attempt import (
     isolated_context,
 )
 from worker.tasks.recording import record_attempts
+from worker.tasks.timeouts import await_in_time
 from worker.team import TeamSettings
 from worker.testing.backends import open_reader, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.lifespans import loop_of_tests, within_lifespan
-from worker.testing.summary import show_warnings
+from worker.testing.lifespans import is_about_another_loop, loop_of_tests, within_lifespan
 
 TaskResult = Command | FollowUp | Sequence[Command | FollowUp] | None
 Ending = list[FollowUp] | RetryLater | DomainError  # of an attempt that has not failed
@@ -126,7 +119,7 @@ class Attempt:
         with self._constructor_arguments() as arguments:
             if self.is_async:
                 ending = loop_of_tests().submit(self._await_handler(*arguments)).result()
-                if isinstance(ending, Exception) and find_wrong_loop_error(ending):
+                if isinstance(ending, Exception) and is_about_another_loop(ending):
                     ending.add_note(_ADVICE_ON_LOOPS)
             else:
                 ending = self._call_handler(*arguments)
@@ -150,7 +143,6 @@ class Attempt:
                 "`settings` must be an instance of the project's subclass of `TeamSettings`, not"
                 f" {type(settings).__name__}."
             )
-        show_warnings(shared_client_warnings(self._handler_class))
         check_task_handler_settings(self._handler_class, replace(component.settings, team=settings))
         with open_reader(component.database) as reader, patch.object(reader, "now", self.now):
             create = partial(create_query_handler, component, reader)
@@ -161,10 +153,7 @@ class Attempt:
         context = isolated_context()
         try:
             handler = context.run(self._handler_class, settings, queries)
-            with closing(event_loop_of(handler)):
-                return context.run(
-                    call_method, handler, self.task, message, self.component.settings
-                )
+            return context.run(call_method, handler, self.task, message, self.component.settings)
         except (RetryLater, DomainError) as refusal:
             return refusal
 

@@ -230,7 +230,7 @@ def test_a_release_without_the_method_leaves_a_give_up_task_alone_and_forget_fin
 # Coroutines and overdue threads
 
 
-def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_thread(errands):
+def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_place(errands):
     errands.request("sleep", "ok")
     tasks = errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_TIMEOUT="1")
     assert errands.wait_for_results(2) == {1: "attempt 1", 2: "attempt 1"}
@@ -244,7 +244,7 @@ def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_thread(errands):
     assert tasks.stop() == 0
 
 
-def test_a_call_that_hangs_in_another_thread_makes_its_own_overdue(errands):
+def test_a_call_that_hangs_in_another_thread_makes_its_place_overdue(errands):
     errands.request("thread")
     tasks = errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_TIMEOUT="0.1")
     tasks.wait_for_log("all threads of a task handler hang")
@@ -257,7 +257,7 @@ def test_busy_coroutines_of_another_class_do_not_put_off_the_exit(errands):
     assert errands.start(MAIL_ASYNC="1", DRAIN_TIMEOUT="0.1", **hanging).wait() == 70
 
 
-@pytest.mark.parametrize("kind", [{}, {"CALL_ASYNC": "1"}], ids=["thread", "blocking coroutine"])
+@pytest.mark.parametrize("kind", [{}, {"CALL_ASYNC": "1"}], ids=["thread", "coroutine"])
 def test_beside_a_class_that_hangs_a_long_task_runs_once_and_ends(errands, kind):
     errands.request("mail", "wait+ok")
     hanging = {"CALL_THREADS": "1", "CALL_TIMEOUT": "0.1", "MAX_STUCK_SECONDS": "0.5"}

@@ -1,4 +1,4 @@
-"""A client that a thread keeps survives pauses, timeouts and failed calls, and leaks nothing."""
+"""A client of a lifespan survives pauses, timeouts and failed calls, and leaks nothing."""
 
 from collections import Counter
 from pathlib import Path
@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.sample import with_async_clients
-from tests.sample.with_async_clients import AIOHTTP, FAILED_GATHER, HTTPX, TIMEOUT
+from tests.sample.with_async_clients import AIOHTTP, FAILED_GROUP, HTTPX, TIMEOUT
 from tests.support.provider import running_provider
 from tests.support.samples import command, start_sample
 from tests.support.waiting import wait_for
@@ -27,7 +27,7 @@ def test_each_task_makes_one_call_and_no_file_stays_open(system, provider):
         NO_PROXY="127.0.0.1",
         PYTHONWARNINGS="",
     )
-    troubles = [TIMEOUT] * 2 + [FAILED_GATHER] * 10
+    troubles = [TIMEOUT] * 2 + [FAILED_GROUP] * 10
     amounts = [HTTPX, AIOHTTP] * 5 + troubles + [HTTPX, AIOHTTP] * 5
     sender = system.sender()
     ended = "type = 'task.Charge' AND status <> 'retrying'"
@@ -47,7 +47,7 @@ def test_each_task_makes_one_call_and_no_file_stays_open(system, provider):
         reason.partition(":")[0] for (reason,) in system.query("SELECT reason FROM dead_letters")
     ]
     assert Counter(reasons) == {"TaskTimeout": 6, "HTTPStatusError": 15, "ClientResponseError": 15}
-    # Each of the four threads may have a loop, with three files, and a few connections.
+    # Each of the four places may have a few connections.
     assert max(open_files) - min(open_files) <= 16, open_files
     assert tasks.stop() == 0
     assert "Unclosed" not in tasks.log()

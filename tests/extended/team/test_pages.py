@@ -3,22 +3,17 @@
 import asyncio
 import json
 import os
-import sys
-from datetime import timedelta
-from inspect import getdoc
 
 import pytest
 
-from domain import handles
 from persistence.aggregates.identity_map import SavedEvent
 from tests.sample.with_reports import SENDERS_TEXT
-from tests.sample.with_tasks import Book, Booking, BookingHandler, Charge
+from tests.sample.with_tasks import Book, Booking, BookingHandler
 from tests.support import pages
 from tests.support.waiting import wait_for
-from worker import TaskHandler
 from worker.definition.reaction import Reaction
-from worker.definition.task_handler import event_loop_of
 from worker.runtime.exceptions import TaskTimeout
+from worker.tasks.timeouts import await_in_time
 from worker.testing import MemoryRepository
 
 TO_FILE = """
@@ -44,25 +39,14 @@ def test_the_setup_of_sentry_sends_no_data_of_a_sender(jobs):
     assert "user-1" not in sent
 
 
-def test_a_timeout_ends_a_program():
-    programs = []
-    listing = getdoc(TaskHandler).split("```python")[1].partition("```")[0]
-    names = {"asyncio": asyncio, "programs": programs}
-    exec(listing.replace("try:", "programs.append(program.pid)\n    try:"), names)
-
-    class Converter(TaskHandler):
-        timeout = timedelta(seconds=0.5)
-
-        @handles(Charge)
-        async def convert(self, task):
-            await names["run"](sys.executable, "-c", "import time; time.sleep(60)")
-
-    converter = Converter(None, None)
+def test_a_timeout_ends_a_program(tmp_path):
+    names = {}
+    exec(pages.example("reference/tasks.md", "program"), names)
+    program = names["output_of"]("sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60")
     with pytest.raises(TaskTimeout):
-        converter.handle(Charge(booking_id=1, amount=1))
-    event_loop_of(converter).close()
+        asyncio.run(await_in_time(program, seconds=1))
     with pytest.raises(ProcessLookupError):
-        os.kill(*programs, 0)
+        os.kill(int((tmp_path / "pid").read_text()), 0)
 
 
 def test_a_reaction_gets_a_subclass_of_its_event():

@@ -24,22 +24,19 @@ def test_charge(world):
 """
 LIMIT = "careless.Book.amount has a limit that is not enforced: gt=0."
 META = "Add `Meta(min=1)`"
-CLIENT = "run on an event loop for each thread"
-PROPERTY = "@cached_property def client(self): return AsyncClient(...)"
 
 
 @pytest.fixture
 def variables(tmp_path):
     sample = Path(with_tasks.__file__).read_text().partition("# No migration")[0]
     sample = sample.replace("amount: int = 10", "amount: Annotated[int, pydantic.Field(gt=0)]")
-    sample = sample.replace("def charge", "async def charge")
     (tmp_path / "careless.py").write_text(CARELESS_CODE + sample)
     return {"AGGREGATES": "careless", "PYTHONPATH": f"{tmp_path}:{ROOT}"}
 
 
 def test_the_start_and_the_doctor_warn(system, variables):
     tasks = system.start("tasks", **variables)
-    for words in LIMIT, META, CLIENT, PROPERTY:
+    for words in LIMIT, META:
         tasks.wait_for_log(words)
 
     with pytest.raises(CalledProcessError) as failure:  # No consumer is running.
@@ -48,11 +45,19 @@ def test_the_start_and_the_doctor_warn(system, variables):
         )
     findings = json.loads(failure.value.stdout)["findings"]
     (limit,) = (each for each in findings if LIMIT in each["sentence"])
-    (client,) = (each for each in findings if CLIENT in each["sentence"])
-    assert (limit["code"], client["code"]) == ("limit-not-enforced", "shared-client")
+    assert limit["code"] == "limit-not-enforced"
     assert (limit["state"], limit["sentence"]) == ("warning", LIMIT)
     assert META in limit["way_out"]
-    assert PROPERTY in client["way_out"]
+
+
+@pytest.mark.parametrize("role", ["consume", "relay", "tasks"])
+def test_each_process_refuses_a_coroutine_in_a_task_handler(system, variables, tmp_path, role):
+    module = tmp_path / "careless.py"
+    module.write_text(module.read_text().replace("def charge", "async def charge"))
+    process = system.start(role, **variables)
+    assert process.wait() == 1
+    assert "careless.Payments.charge is `async`" in process.log()
+    assert "`AsyncTaskHandler`" in process.log()
 
 
 SEATS = """
@@ -130,5 +135,5 @@ def test_a_test_that_passes_shows_the_warnings_even_if_warnings_are_errors(tmp_p
     arguments = ["pytest", "-p", "worker.testing", "-W", "error", "-k", "memory"]
     done = interpreter.run(arguments, environment(**variables), tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
-    for words in LIMIT, META, CLIENT, PROPERTY:
+    for words in LIMIT, META:
         assert words in done.stdout

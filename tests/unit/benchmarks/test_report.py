@@ -5,7 +5,6 @@ from xml.etree import ElementTree
 import pytest
 
 from benchmarks.chart import chart
-from benchmarks.constants import CoroutineKind
 from benchmarks.handlers.cases import Handler, HandlerCase
 from benchmarks.handlers.measure import Comparison, Speed
 from benchmarks.report import sheets
@@ -53,19 +52,14 @@ def test_the_rate_of_tasks_is_reported_as_a_share_of_what_the_threads_allow() ->
     assert [line[1] for line in sheet.lines] == ["288", "0.90", "30.0"]
 
 
-def test_each_kind_of_coroutine_is_reported_with_its_share_and_its_costs() -> None:
-    on_one_loop = [
+def test_coroutines_are_reported_with_their_share_and_their_costs() -> None:
+    rounds = [
         CoroutineMeasurement(990, 0.0009, 90_000_000, 12),
         CoroutineMeasurement(950, 0.0004, 100_000_000, 14),
         CoroutineMeasurement(400, 0.0003, 170_000_000, 40),
     ]
-    in_threads = [CoroutineMeasurement(800, 0.0012, 200_000_000, 3_010)]
-    rounds = {CoroutineKind.ON_ONE_LOOP: on_one_loop, CoroutineKind.IN_THREADS: in_threads}
     (sheet,) = sheets(Results(coroutines=rounds))
-    assert sheet.lines == [
-        ["AsyncTaskHandler", "950", "400 to 990", "0.95", "400", "100", "14"],
-        ["coroutines in threads", "800", "800 to 800", "0.80", "1,200", "200", "3,010"],
-    ]
+    assert sheet.lines == [["AsyncTaskHandler", "950", "400 to 990", "0.95", "400", "100", "14"]]
 
 
 def test_a_handler_is_reported_beside_the_same_work_of_dramatiq() -> None:

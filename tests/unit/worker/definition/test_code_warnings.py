@@ -1,8 +1,6 @@
-"""Limits of other libraries and shared async clients are named, with what to write instead."""
+"""Limits of other libraries are named, with what to write instead."""
 
-import asyncio
 import sys
-from concurrent.futures import Future
 from dataclasses import dataclass, make_dataclass
 from datetime import date
 from decimal import Decimal
@@ -20,17 +18,13 @@ from domain.introspection.ignored_limits import find_ignored_limits
 from schemas import CommandSchema
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Integer
-from tests.sample.with_tasks import Charge
-from worker import AsyncTaskHandler, RetryLater, TaskHandler
+from worker import TaskHandler
 from worker.definition.advice import never_raising
 from worker.definition.code_warnings import code_warnings
 from worker.definition.component import ComponentDefinition, read_definition
-from worker.definition.task_handler import event_loop_of, shared_client_warnings
-from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 
 MONEY = Meta(digits=9, places=2)
-CHARGE = Charge(booking_id=1, amount=1)
 
 
 @dataclass
@@ -129,23 +123,6 @@ async def coroutine(self, task):
     pass
 
 
-def warnings_of(method=coroutine, base=TaskHandler, **attributes):
-    attributes |= {"__module__": "shop.payments", "charge": handles(Charge)(method)}
-    return list(map(str, shared_client_warnings(type("Payments", (base,), attributes))))
-
-
-def test_a_class_with_coroutines_in_several_threads_gets_one_warning():
-    (warning,) = warnings_of()
-    assert "The coroutines of Payments" in warning
-    assert "client(self): return AsyncClient(...)" in warning
-
-
-def test_a_class_whose_threads_share_no_client_is_not_reported():
-    assert warnings_of(concurrency=1) == []
-    assert warnings_of(lambda self, task: None) == []
-    assert warnings_of(base=AsyncTaskHandler) == []
-
-
 def test_a_check_that_raises_stops_no_start():
     @never_raising
     def check(subject):
@@ -153,45 +130,6 @@ def test_a_check_that_raises_stops_no_start():
 
     (warning,) = check(0)
     assert "was skipped" in warning.problem
-
-
-def test_the_loop_goes_on_between_tasks_after_a_leftover_has_exited():
-    async def leave_behind(*works):
-        return [asyncio.ensure_future(work) for work in works]
-
-    async def later(seconds, function):
-        await asyncio.sleep(seconds)
-        function()
-
-    next_task = Future()
-    loop = EventLoop()
-    exiting, _ = loop.run(
-        leave_behind(later(0.01, sys.exit), later(0.1, lambda: next_task.set_result(1))), 60
-    )
-    loop.run_until_done(next_task)
-    loop.close()
-    assert isinstance(exiting.exception(), SystemExit)
-    assert next_task.done()
-
-
-def test_the_error_about_another_loop_shows_the_remedy():
-    shared = asyncio.Event()
-
-    class Payments(TaskHandler):
-        @handles(Charge)
-        async def charge(self, task):
-            try:
-                await asyncio.wait_for(shared.wait(), 0.01)
-            except TimeoutError:
-                raise RetryLater(after=self.timeout) from None
-
-    first, second = Payments(None, None), Payments(None, None)
-    with pytest.raises(RetryLater):
-        first.handle(CHARGE)
-    with pytest.raises(RuntimeError, match=r"@cached_property .* bound to a different event loop"):
-        second.handle(CHARGE)
-    event_loop_of(first).close()
-    event_loop_of(second).close()
 
 
 @pytest.mark.parametrize(

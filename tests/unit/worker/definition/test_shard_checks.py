@@ -8,7 +8,7 @@ import pytest
 
 from domain import Task, handles
 from tests.sample.with_shards import BOX, Fill, News, Scan, Scanner
-from worker import Subscription, TaskHandler, on_give_up
+from worker import AsyncTaskHandler, Subscription, TaskHandler, on_give_up
 from worker.composition import compose
 from worker.definition.shard_checks import shard_warnings
 from worker.testing.backends import read_test_settings
@@ -29,12 +29,14 @@ class Notify(Task):
     pass
 
 
+class Preparations(AsyncTaskHandler):
+    @handles(Prepare)
+    async def prepare(self, task: Prepare) -> "tuple[Poll | Scan, ...]": ...
+
+
 class Errands(TaskHandler):
     @handles(Poll)
     def poll(self, task: Poll) -> Poll | None: ...
-
-    @handles(Prepare)
-    async def prepare(self, task: Prepare) -> "tuple[Poll | Scan, ...]": ...
 
     @handles(Notify)
     def notify(self, task: Notify) -> None: ...
@@ -49,7 +51,7 @@ def is_warned(returns, keys="01"):
     component = compose(
         read_test_settings(),
         [BOX],
-        task_handlers=[Scanner, Errands],
+        task_handlers=[Scanner, Errands, Preparations],
         subscriptions=[Subscription("bus", "news", partial(translate))],
     )
     warnings = "".join(shard_warnings(component.definition, frozenset(keys)))

@@ -22,6 +22,7 @@ PRELUDE = """
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from datetime import timedelta
+from functools import partial, wraps
 
 from domain import AggregateRoot, Command, CommandHandler, Task, handles
 from schemas import CommandSchema
@@ -219,9 +220,14 @@ MISTAKES = {
         "hides `TaskHandler.handle`",
     ),
     "async def with yield": (
-        charge_method("async def charge(self, task): yield"),
+        async_handler_with("@handles(Charge)\n    async def charge(self, task): yield"),
         DefinitionError,
-        "Own.charge is `async`",
+        "Own.charge is `async` with `yield`",
+    ),
+    "on_give_up with yield": (
+        async_handler_with("@on_give_up(Charge)\n    async def review(self, task, reason): yield"),
+        DefinitionError,
+        "Own.review is `async` with `yield`",
     ),
     "two methods": (
         charge_method("def a(self, task): ...\n    @handles(Charge)\n    def b(self, task): ..."),
@@ -285,6 +291,53 @@ def test_a_mistake_stops_the_start(start, mistake):
     source, error_class, text = MISTAKES[mistake]
     with pytest.raises(error_class, match=re.escape(text)):
         start(source)
+
+
+ASYNC_PARTS = """
+async def call(self, task, retries=0): ...
+
+def logged(method):
+    return wraps(method)(lambda *arguments: method(*arguments))
+
+def in_thread(method):
+    @wraps(method)
+    async def wrapper(*arguments): ...
+    return wrapper
+
+class Caller:
+    async def __call__(self, handler, task): ...
+
+class Mixin:
+    @handles(Charge)
+    async def charge(self, task): ...
+"""
+COROUTINES_IN_THREADS = {
+    "under handles": ("charge", charge_method("async def charge(self, task): ...")),
+    "with yield": ("charge", charge_method("async def charge(self, task): yield")),
+    "under on_give_up": (
+        "review",
+        payments_with("@on_give_up(Charge)\n    async def review(self, task, reason): ..."),
+    ),
+    "handle": ("handle", payments_with("async def handle(self, task): ...")),
+    "of a mixin": ("charge", payments_with("concurrency = 1", base="Mixin, TaskHandler")),
+    "beneath a decorator": ("charge", charge_method("@logged\n    async def charge(self, t): ...")),
+    "between decorators": (
+        "charge",
+        charge_method("@logged\n    @in_thread\n    def charge(self, task): ..."),
+    ),
+    "in a partial": (
+        "charge",
+        payments_with("charge = handles(Charge)(partial(logged(call), retries=1))"),
+    ),
+    "of an object": ("charge", payments_with("charge = handles(Charge)(Caller())")),
+}
+
+
+@pytest.mark.parametrize("kind", COROUTINES_IN_THREADS)
+def test_a_coroutine_in_a_task_handler_stops_the_start(start, kind):
+    name, source = COROUTINES_IN_THREADS[kind]
+    with pytest.raises(DefinitionError, match=rf"Own\.{name} is `async`.* `AsyncTaskHandler`"):
+        start(ASYNC_PARTS + source)
 
 
 @pytest.mark.parametrize(

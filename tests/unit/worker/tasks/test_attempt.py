@@ -2,6 +2,7 @@
 
 import asyncio
 import decimal
+import inspect
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import ContextVar
@@ -18,7 +19,6 @@ from worker.tasks.attempt import (
     AttemptFailed,
     AttemptRunner,
     Deferred,
-    Succeeded,
 )
 
 HOUR = timedelta(hours=1)
@@ -45,17 +45,9 @@ class Calling(WithSteps, TaskHandler):
         return next(self.steps)()
 
 
-class CallingInCoroutine(Calling):
-    @handles(Charge)
-    async def charge(self, task):
-        await asyncio.sleep(0)
+class CallingInHandle(Calling):
+    def handle(self, task):
         return next(self.steps)()
-
-
-class Awaiting(Calling):
-    @handles(Charge)
-    async def charge(self, task):
-        return await next(self.steps)(self)
 
 
 class CallingOnSharedLoop(WithSteps, AsyncTaskHandler):
@@ -67,7 +59,7 @@ class CallingOnSharedLoop(WithSteps, AsyncTaskHandler):
         return next(self.steps)()
 
 
-each_kind = pytest.mark.parametrize("handler", [Calling, CallingInCoroutine, CallingOnSharedLoop])
+each_kind = pytest.mark.parametrize("handler", [Calling, CallingOnSharedLoop])
 
 
 @pytest.fixture
@@ -144,26 +136,29 @@ def test_each_attempt_begins_with_the_context_that_its_handler_was_created_in(at
     assert seen == [("the handler's", 20)] * 2
 
 
-def test_the_calls_that_a_failed_coroutine_leaves_behind_are_cancelled_with_its_handler(attempts):
-    handlers, cleanups = [], []
+async def answer():
+    return Confirm(booking_id=BOOKING_ID)
 
-    async def succeed(handler):
-        handlers.append(handler)
 
-    async def wait_for_ever():
-        try:
-            await asyncio.Event().wait()
-        finally:
-            await asyncio.sleep(0)
-            cleanups.append(len(handlers))
+class Pending:
+    def __await__(self):
+        yield
 
-    async def defer():
-        raise RetryLater(after=HOUR)
 
-    async def gather(_):
-        await asyncio.gather(wait_for_ever(), defer())
+@pytest.mark.parametrize("handler", [Calling, CallingInHandle])
+def test_a_plain_method_that_returns_something_to_await_has_failed(attempts, handler):
+    async def stream():
+        yield
 
-    results = attempts(Awaiting, succeed, succeed, gather, succeed)
-    assert [type(result) for result in results] == [Succeeded, Succeeded, Deferred, Succeeded]
-    assert cleanups == [2]
-    assert handlers[0] is handlers[1] is not handlers[2]
+    first, second, third = coroutines = [answer() for _ in range(3)]
+    for failure in attempts(handler, lambda: first, lambda: [second, third], Pending, stream):
+        assert isinstance(failure, AttemptFailed)
+        assert f"{handler.__name__} for Charge has returned" in failure.reason
+        assert "`AsyncTaskHandler`" in failure.reason
+    # Python warns of a coroutine that is freed before it is closed.
+    assert set(map(inspect.getcoroutinestate, coroutines)) == {inspect.CORO_CLOSED}
+
+
+def test_a_plain_method_may_run_an_event_loop_of_its_own(attempts):
+    results = attempts(Calling, *[lambda: asyncio.run(answer())] * 2)
+    assert [len(result.follow_ups) for result in results] == [1, 1]

@@ -1,7 +1,6 @@
 """The threads of a handler class: their number, and attempts that exceed the timeout."""
 
 from datetime import timedelta
-from math import inf
 from queue import SimpleQueue
 from threading import Semaphore
 from types import SimpleNamespace
@@ -31,16 +30,11 @@ class NamedTask(str):
 class Threads:
     """A pool of two threads, whose attempts end when the test gives a result."""
 
-    cancels_at = -inf
-
     def __init__(self):
         self.started = []
         self._results = SimpleQueue()
         self._finished = Semaphore(0)
         self.pool = ThreadPool(Calls, self._finished.release, lambda: self)
-
-    def wait_for(self, future):
-        return future.result()
 
     def run(self, task):
         self.started.append(task)
