@@ -30,9 +30,6 @@ from worker.runtime.exceptions import SettingsError
 MAX_CONCURRENCY = 1000
 MAX_TIMEOUT = timedelta(days=365)
 
-# The worker can do without these.
-_NAMES_THAT_MAY_BE_HIDDEN = {"context", "database", "owns"}
-
 
 def check_task_handler(handler: Any) -> None:
     """Check one entry of `TASK_HANDLERS`, with its tasks.
@@ -76,7 +73,8 @@ def check_task_handler(handler: Any) -> None:
 
 
 def _needed_names(base: TaskHandlerClass) -> set[str]:
-    return {name for name in dir(base) if name[0] != "_"} - _NAMES_THAT_MAY_BE_HIDDEN
+    # A project's own `context` takes the place of ours.
+    return {name for name in dir(base) if name[0] != "_"} - {"context"}
 
 
 def _check_task_class(task: type[Task]) -> None:

@@ -123,7 +123,10 @@ def test_a_method_may_pass_a_command_on_and_use_super() -> None:
 
 @pytest.mark.parametrize(
     "name",
-    ["handle", "tasks", "queries", "concurrency", "timeout", "retry_for", "rate_limit", "schemas"],
+    [
+        *("handle", "tasks", "queries", "database", "owns"),
+        *("concurrency", "timeout", "retry_for", "rate_limit", "schemas"),
+    ],
 )
 def test_a_task_handler_may_hide_nothing(name: str) -> None:
     handler = type("Mail", (TaskHandler,), {name: handles(Notify)(lambda self, task: None)})
