@@ -4,12 +4,12 @@ import os
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from json import detect_encoding
 from pathlib import Path
 
 import sqlalchemy as sa
 from psycopg import pq
 
-from persistence.config import text_files
 from persistence.config.hosts import (
     MULTI_HOST_URL_EXAMPLE,
     check_database_url_hosts,
@@ -133,7 +133,8 @@ def read_url_from_env_or_file(
     def read_url_file() -> str:
         nonlocal last_valid_url, last_warning
         try:
-            url = _validate_env_var_syntax(text_files.read_text_file(file).strip())
+            data = file.read_bytes()
+            url = _validate_env_var_syntax(data.decode(detect_encoding(data)).strip())
             check(url)
             last_valid_url = url
         except (OSError, ValueError) as error:
@@ -151,7 +152,7 @@ def read_url_from_env_or_file(
 
 def _describe_file_read_error(error: OSError | ValueError) -> str:
     if isinstance(error, UnicodeError):
-        return "It is not UTF-8."
+        return "It is neither UTF-8 nor UTF-16."
     if isinstance(error, OSError):
         return str(error.strerror)
     return str(error)

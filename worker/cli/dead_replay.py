@@ -7,12 +7,12 @@ from typing import IO, Any
 import click
 
 from persistence.config.project import cli_program_name
-from persistence.config.text_files import to_utf8
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.operations import states
 from worker.cli import printing
 from worker.cli.actions import open_operator_actions
+from worker.cli.input_lines import to_utf8
 from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
 from worker.cli.shared_options import (
     audit_message_content_access,
@@ -135,10 +135,11 @@ def _edit_dead_letter_body_in_editor(component: Component, letter: DeadLetterVie
         )
     body = pretty_json(letter.body.decode(errors="backslashreplace")).encode()
     while saved_body := click.edit(body, extension=".json"):
-        body = to_utf8(saved_body)
+        body = saved_body
         try:
+            body = to_utf8(body)
             correcting.with_corrected_body(component, letter, body)
-        except NotReplayable as error:
+        except (click.ClickException, NotReplayable) as error:
             click.confirm(f"{escape_line(str(error))} Edit it again?", default=True, abort=True)
         else:
             return body

@@ -1,15 +1,14 @@
-"""Reads input that may arrive slowly, and splits it into numbered lines of limited length."""
+"""Reads input as UTF-8: a whole file, or a slow stream as numbered lines of limited length."""
 
 import os
 import re
-from codecs import BOM_UTF8
+from codecs import BOM_UTF8, iterdecode
 from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
+from json import detect_encoding
 from select import select
 
 import click
-
-from persistence.config.text_files import stream_to_utf8
 
 READ_CHUNK_BYTES = 65536
 
@@ -18,6 +17,17 @@ NumberedLine = tuple[int, bytes]
 _JSON_ARRAY_START_PATTERN = re.compile(rb"\s*\[\s*(\{|\]|$)")
 _UNFINISHED_JSON_OBJECT_PATTERN = re.compile(rb"\s*\{(.*[,{\[])?\s*")
 _JSON_LINES_FORMAT_HINT = "Give one JSON object per line"
+
+
+def to_utf8(data: bytes) -> bytes:
+    """Convert the content of a file to UTF-8, or raise `click.ClickException`."""
+    try:
+        return data.decode(detect_encoding(data)).encode()
+    except UnicodeDecodeError as error:
+        bad_byte = f"byte {error.start} is {error.object[error.start]:#04x}"
+        raise click.ClickException(
+            f"The file is not {error.encoding.upper()}: {bad_byte}. Save it as UTF-8."
+        ) from error
 
 
 def read_chunks(descriptor: int, while_idle: Callable[[], None]) -> Iterator[bytes]:
@@ -51,7 +61,7 @@ def numbered_lines(chunks: Iterable[bytes], max_line_bytes: int) -> Iterator[tup
     pieces: list[bytes] = []
     kept_bytes = 0
     # The added newline ends a last line that has none.
-    for chunk in chain(stream_to_utf8(chunks), [b"\n"]):
+    for chunk in chain(_chunks_as_utf8(iter(chunks)), [b"\n"]):
         for index, piece in enumerate(chunk.split(b"\n")):
             follows_newline = index > 0
             if follows_newline:
@@ -65,6 +75,20 @@ def numbered_lines(chunks: Iterable[bytes], max_line_bytes: int) -> Iterator[tup
             if kept_bytes <= max_line_bytes:
                 pieces.append(piece)
                 kept_bytes += len(piece)
+
+
+def _chunks_as_utf8(chunks: Iterator[bytes]) -> Iterator[bytes]:
+    """Convert a stream to UTF-8. Invalid bytes spoil only their line, which the caller reports."""
+    start = b""
+    for chunk in chunks:
+        start += chunk
+        if len(start) >= 4 or b"\n" in start:  # enough for `detect_encoding`
+            break
+    encoding = detect_encoding(start)
+    if encoding.startswith("utf-8"):
+        return chain([start.removeprefix(BOM_UTF8)], chunks)
+    # JSON has no escape `\x`, so a line with a replaced byte is refused.
+    return map(str.encode, iterdecode(chain([start], chunks), encoding, "backslashreplace"))
 
 
 def require_json_lines(lines: Iterator[NumberedLine]) -> Iterator[NumberedLine]:

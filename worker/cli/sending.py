@@ -9,13 +9,12 @@ from typing import IO, Any
 
 import click
 
-from persistence.config.text_files import to_utf8
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.sending_channel import Destination
 from worker.amqp.wire import checked_sender_headers
 from worker.cli import printing
-from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines
+from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines, to_utf8
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.send_report import SendResultPrinter, error_console
 from worker.cli.shared_options import is_json_requested, user_name_for_audit_log

@@ -3,10 +3,10 @@
 import re
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from json import detect_encoding
 from pathlib import Path
 
 from persistence.config.masking import register_secret_for_masking
-from persistence.config.text_files import read_text_file
 from worker.runtime.exceptions import SettingsError
 
 MIN_SECRET_CHARACTERS = 16  # Long enough that a secret cannot be guessed.
@@ -60,7 +60,8 @@ def read_tokens_file(path: str) -> tuple[ConsoleAccessToken, ...]:
     """
     location = f"CONSOLE_TOKENS_FILE: {path}"
     try:
-        lines = read_text_file(Path(path), "surrogateescape").splitlines()
+        data = Path(path).read_bytes()
+        lines = data.decode(detect_encoding(data), "surrogateescape").splitlines()
     except OSError as error:
         raise SettingsError(f"{location}: {error.strerror}.") from error
     except ValueError as error:  # Its message does not quote the file's content.

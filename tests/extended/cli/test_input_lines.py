@@ -94,6 +94,14 @@ def test_half_a_character_of_utf_16_costs_its_own_line():
         json.loads(second)
 
 
+def test_a_last_line_of_utf_16_that_ends_within_a_character_is_not_shortened():
+    written = "{}\n12".encode("utf-16")[:-1]
+    first, (_, second) = numbered_lines([written], MAX_LINE_BYTES)
+    assert first == (1, b"{}")
+    with pytest.raises(json.JSONDecodeError):
+        json.loads(second)
+
+
 def test_of_a_line_that_is_too_long_the_beginning_is_kept_and_the_next_one_whole():
     chunks = [b"a" * 60, b"a" * 60, *[b"a" * 60] * 1000, b"\nnext\n"]
     (first, start), second = numbered_lines(chunks, MAX_LINE_BYTES)

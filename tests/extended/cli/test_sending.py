@@ -120,6 +120,20 @@ def test_a_body_comes_from_a_file(at_rest, send, tmp_path, encoding):
     assert (json.loads(result.stdout), at_rest.waiting()) == (body, 1)
 
 
+@pytest.mark.parametrize(
+    ("content", "sentence"),
+    [
+        ('{"value": "Jos\xe9"}'.encode("latin-1"), "not UTF-8: byte 14 is 0xe9"),
+        ('{"value": "\ud800"}'.encode("utf-16", "surrogatepass"), "not UTF-16-LE: byte 24 is"),
+    ],
+)
+def test_a_file_with_an_invalid_byte_is_refused(at_rest, send, tmp_path, content, sentence):
+    (tmp_path / "body.json").write_bytes(content)
+    result = send(at_rest, "thing.Create", "--file", str(tmp_path / "body.json"))
+    assert (result.exit_code, at_rest.waiting()) == (1, 0)
+    assert sentence in result.stderr
+
+
 def test_a_line_of_another_code_page_is_named_and_costs_the_others_nothing(at_rest, send):
     result = send(at_rest, "thing.Create", "-", lines=[{}, '{"value": "Jos\udce9"}', {}])
     assert (result.exit_code, at_rest.waiting()) == (1, 2)

@@ -440,6 +440,7 @@ def test_a_file_may_be_as_windows_writes_it(read, tmp_path, variable, url, encod
     ("content", "reason"),
     [
         ("postgresql://u:s3cr\xe9t@h/d".encode("latin-1"), "UTF-8"),
+        ("postgresql://u:s3cret\ud800@h/d".encode("utf-16", "surrogatepass"), "UTF-16"),
         (b'"postgresql://u:s3cret@h/d"', "quotes"),
         (b"postgresql://u:s3cret@h/d # the old one", "comment"),
     ],

@@ -7,7 +7,6 @@ from datetime import date
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from persistence.config.text_files import read_text_file
 from worker.runtime.exceptions import InvalidInput
 from worker.tooling.contract.comparison import ContractChangeFinding, compare_asyncapi_documents
 from worker.tooling.contract.differences import JsonObject
@@ -38,8 +37,9 @@ def read_accepted_breaking_changes(path: Path) -> list[AcceptedBreakingChange]:
     """
     if not path.is_file():
         return []
+    data = path.read_bytes()
     try:
-        content = tomllib.loads(read_text_file(path))
+        content = tomllib.loads(data.decode(json.detect_encoding(data)))
     except ValueError as error:
         raise InvalidInput(f"{path} is not TOML: {error}.") from error
     return [_parse_accepted_change(entry, path) for entry in content.get("accepted", [])]
@@ -83,7 +83,8 @@ def read_released_contracts(paths: Iterable[Path]) -> dict[str, JsonObject]:
     released = {}
     for path in paths:
         try:
-            released[path.name] = json.loads(read_text_file(path))
+            data = path.read_bytes()
+            released[path.name] = json.loads(data.decode(json.detect_encoding(data)))
             is_asyncapi_3 = released[path.name]["asyncapi"].startswith("3.")
         except (OSError, ValueError, LookupError, TypeError, AttributeError):
             is_asyncapi_3 = False
