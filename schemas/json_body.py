@@ -16,23 +16,6 @@ from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields.foreign_values import AMBIGUOUS
 from schemas.fields.json_numbers import parse_json_float, parse_json_float_keeping_digits
 
-# Explanations for bodies in other formats, by their first bytes. The first match is used. No JSON
-# object begins with any of these prefixes.
-_PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
-    (b"\xff\xfe\0\0", b"\0\0\xfe\xff", b"{\0\0", b"\0\0\0{"): "is UTF-32: send UTF-8",
-    (b"\xff\xfe", b"\xfe\xff", b"{\0", b"\0{"): "is UTF-16: send UTF-8",
-    b"\x1f\x8b": "is compressed (gzip): send it plain",
-    (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda"): "is compressed (zlib): send it plain",
-    (b"eyJ", b"eyA", b"ewo"): "is Base64: send it plain",
-    b"H4sI": "is compressed (gzip) and Base64: send it plain",
-    (b"\x80\x02", b"\x80\x03", b"\x80\x04", b"\x80\x05"): "is a Python pickle: send JSON",
-    b"\0Sw": "is an AMQP 1.0 value: send a data section",
-    b"\0Sv": "is an AMQP 1.0 sequence: send a data section",
-    b"\xac\xed": "is a serialized Java object: send JSON",
-    b"<": "is XML: send JSON",
-    b"[object Object]": "is what JavaScript makes of an object: send what JSON.stringify returns",
-    b"{'": "is not JSON: it has single quotes, as Python writes objects",
-}
 _JSON_TYPE_NAMES = {
     dict: "object",
     list: "array",
@@ -102,30 +85,27 @@ def parse_json_field(name: str, text: str) -> Any:
 
 def _parse_json(body: bytes, decode: Callable[[str], Any], wanted: type[_Container]) -> _Container:
     body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell add a byte order mark
+    if not body:
+        raise _malformed_body_error("is not JSON: it is empty")
     try:
         value = decode(body.decode())
     except JSONDecodeError as error:
-        raise _malformed_body_error(body, f"is not JSON: {error}") from error
+        raise _malformed_body_error(f"is not JSON: {error}") from error
     except UnicodeDecodeError as error:
         bad_byte = f"byte {error.start} is {body[error.start]:#04x}"
-        raise _malformed_body_error(body, f"is not UTF-8: {bad_byte}; send UTF-8") from error
+        raise _malformed_body_error(f"is not UTF-8: {bad_byte}; send UTF-8") from error
     except RecursionError as error:
         raise json_nested_too_deeply_error() from error
     except ValueError as error:
-        raise _malformed_body_error(body, "has a number of too many digits") from error
+        raise _malformed_body_error("has a number of too many digits") from error
     if not isinstance(value, wanted):
         type_name = _JSON_TYPE_NAMES.get(type(value), "number")
         problem = f"is a JSON {type_name}, and not a JSON {_JSON_TYPE_NAMES[wanted]}"
-        raise _malformed_body_error(body, problem)
+        raise _malformed_body_error(problem)
     return value
 
 
-def _malformed_body_error(body: bytes, problem: str) -> Undecodable:
-    if not body:
-        return Undecodable("malformed", "The body is not JSON: it is empty.")
-    for prefixes, specific_problem in _PROBLEM_BY_BODY_PREFIX.items():
-        if body.startswith(prefixes):
-            return Undecodable("malformed", f"The body {specific_problem}.")
+def _malformed_body_error(problem: str) -> Undecodable:
     return Undecodable("malformed", f"The body {problem}.")
 
 
