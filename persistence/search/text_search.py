@@ -213,6 +213,7 @@ def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
 
 def _optional_gzip_header(value: bytes) -> bytes:
     """Return the extra field, the file name and the comment of a valid gzip header."""
+    # These can name a person, and neither `gzip` nor `zlib` returns them.
     if not value.startswith(_GZIP_PREFIX):
         return b""
     flags = value[3]

@@ -1,7 +1,9 @@
 """A text is found whatever its case, normal form, encoding and JSON escapes."""
 
+import gzip
 import json
 import tracemalloc
+import zlib
 from datetime import UTC, datetime
 from unicodedata import normalize
 
@@ -13,7 +15,7 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.search.text_search import PersonalDataSearch
+from persistence.search.text_search import MAX_DECOMPRESSED_BYTES, PersonalDataSearch, decompress
 from persistence.tables import dead_letters
 
 SAME_TEXTS = [
@@ -141,3 +143,15 @@ def test_a_search_holds_few_bodies_in_memory(database, monkeypatch):
     finally:
         tracemalloc.stop()
     assert peak_bytes < 50 * len(body)
+
+
+@pytest.mark.parametrize("compress", [gzip.compress, zlib.compress])
+def test_a_name_is_found_in_a_compressed_body_that_was_cut_off(compress):
+    body = compress(json.dumps({"name": "Ann Adler", "lines": [*range(9000)]}).encode())
+    assert PersonalDataSearch("Ann Adler").is_in(body[:1000])
+
+
+@pytest.mark.parametrize("compress", [gzip.compress, zlib.compress])
+def test_only_the_first_megabytes_of_a_body_are_decompressed(compress):
+    body = compress(bytes(2 * MAX_DECOMPRESSED_BYTES))
+    assert len(decompress(body)) == MAX_DECOMPRESSED_BYTES
