@@ -37,9 +37,12 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
-    A program can create the client while the broker is down. Without `settings`, it can also do so
-    in a module that the component reaches by `import` statements. Then only the first command
-    imports the component and reads the settings, which blocks even in a coroutine.
+    A program can create the client while the broker is down. Without arguments, it can also do so
+    in a module that the component imports, because only the first command imports the component
+    and reads the settings. That blocks even in a coroutine, and does not count towards `timeout`.
+    If it fails, the next command tries again. If one of the client's environment variables has
+    changed since its creation, it uses the new value, and logs a warning. With `settings`, the
+    client imports the component at once.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.
@@ -68,7 +71,8 @@ class Client:
             `RemoteCommand`, imports no project, and uses no setting but `AMQP_URL`.
 
     Raises:
-        SettingsError: A setting is invalid.
+        SettingsError: With `queue`, `AMQP_URL` is invalid. With only `settings`, the component is
+            missing, or is still being imported.
         ValueError: No queue can have that name.
 
     Example:
@@ -145,6 +149,7 @@ class Client:
             ValueError: A field or an option is invalid, or cannot be encoded exactly, such as
                 `Decimal("1.005")` in a field with two places. Or the body is too large. Or
                 `connection` is given to a client with `queue` or `COMMAND_EXCHANGE`.
+            SettingsError: A setting is invalid, or the component cannot be imported.
             RuntimeError: The database of `connection` does not have the table.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
@@ -245,6 +250,7 @@ class Client:
                 same object.
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
+            SettingsError: A setting is invalid, or the component cannot be imported.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
