@@ -38,11 +38,10 @@ class Client:
     set already, and so selects the component. If a program imports two projects, the first decides.
 
     A program can create the client while the broker is down. Without arguments, it can also do so
-    in a module that the component imports, because only the first command imports the component
-    and reads the settings. That blocks even in a coroutine, and does not count towards `timeout`.
-    If it fails, the next command tries again. If one of the client's environment variables has
-    changed since its creation, it uses the new value, and logs a warning. With `settings`, the
-    client imports the component at once.
+    in a module that the component imports, because only the first command imports the component.
+    That blocks even in a coroutine, and does not count towards `timeout`. If it fails, the next
+    command tries again. The settings are read then, too, unless the component was imported before
+    the client was created. With `settings`, the client imports the component at once.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.
@@ -71,8 +70,8 @@ class Client:
             `RemoteCommand`, imports no project, and uses no setting but `AMQP_URL`.
 
     Raises:
-        SettingsError: With `queue`, `AMQP_URL` is invalid. With only `settings`, the component is
-            missing, or is still being imported.
+        SettingsError: A setting is invalid. With only `settings`, the component may also be
+            missing, or still being imported.
         ValueError: No queue can have that name.
 
     Example:

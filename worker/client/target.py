@@ -1,6 +1,7 @@
 """Finds the component to which a client sends: the program's own, or another one by its queue."""
 
 import os
+import sys
 from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple
@@ -10,7 +11,6 @@ from worker.amqp.sending_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.client.connection_thread import OpenBroker
 from worker.client.encoding import CommandEncoder
-from worker.client.requests import log
 from worker.composition import build_message_codec, import_definition
 from worker.definition.component import lists_entries
 from worker.runtime.exceptions import SettingsError
@@ -59,25 +59,30 @@ class _LazyTarget:
     """
 
     def __init__(self) -> None:
-        self._variables_at_creation = {name: os.environ.get(name) for name in _SENDER_VARIABLES}
+        module = sys.modules.get(aggregates_module_name())
+        self._settings = read_sender_settings() if module and lists_entries(module) else None
+        # A component that is being imported may still set variables.
+        names = () if module else _SENDER_VARIABLES
+        self._variables = {name: os.environ.get(name) for name in names}
         self._first_import_error: Exception | None = None
         self._target: Target | None = None
 
     def get(self) -> Target:
         if self._target is None:
-            self._warn_of_changed_variables()
+            self._refuse_changed_variables()
             self._import()
-            self._target = _target_with(read_sender_settings())
+            self._target = _target_with(self._settings or read_sender_settings())
         return self._target
 
-    def _warn_of_changed_variables(self) -> None:
-        for name, value in self._variables_at_creation.items():
+    def _refuse_changed_variables(self) -> None:
+        for name, value in self._variables.items():
             if os.environ.get(name) != value:
-                log.warning(
-                    "%s has changed between `Client()` and its first command, and the client uses"
-                    " the new value. To keep the old one, create `Client(read_settings())`.",
-                    name,
+                raise SettingsError(
+                    f"{name} has changed between `Client()` and its first command, so it is unclear"
+                    " where to send. Set it before you create the client. To keep the earlier"
+                    " value, create `Client(read_settings())`."
                 )
+        self._variables = {}  # The import may change them, and other threads may come meanwhile.
 
     def _import(self) -> None:
         try:

@@ -179,9 +179,21 @@ def test_a_client_with_settings_keeps_those_of_its_creation(send):
 
 
 @pytest.mark.slow
-def test_a_variable_that_changes_before_the_first_command_is_used_with_a_warning(send):
+def test_a_variable_that_changes_before_the_first_command_is_refused(send):
     output = send("os, web.app; os.environ['COMPONENT_NAME'] = 'later'")
-    assert output.startswith("later\nCOMPONENT_NAME has changed between `Client()` and its first")
+    assert "SettingsError: COMPONENT_NAME has changed between `Client()` and its first" in output
+
+
+@pytest.mark.slow
+def test_after_the_import_of_the_component_a_client_keeps_the_settings_of_its_creation(send):
+    first = "os, shop.component, web.app; os.environ['COMPONENT_NAME'] = 'later'"
+    assert send(first) == "boutique\n"
+
+
+@pytest.mark.slow
+def test_a_component_may_set_a_variable_after_it_has_imported_the_client(send):
+    in_tasks = "import os, web.app; os.environ['COMPONENT_NAME'] = 'own'"
+    assert send("shop.component", in_tasks) == "own\n"
 
 
 @pytest.mark.slow
