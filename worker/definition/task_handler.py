@@ -310,10 +310,6 @@ def _refuse_awaitables(handler: TaskHandler[Any], task: Task, result: object) ->
 TaskHandlerClass = type[BaseTaskHandler[Any]]
 
 
-def rate_limit_of(handler: TaskHandlerClass) -> Rate | None:
-    return handler.rate_limit
-
-
 def pace_of(handler: TaskHandlerClass) -> Pace | None:
     """Return the rate limit of a class in the form in which claims apply it."""
     rate = handler.rate_limit

@@ -13,7 +13,6 @@ from persistence.processes.task_reports import AttemptReport, read_last_successe
 from persistence.waiting.reports.task_status import TaskTypeStatus, read_task_status
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
-from worker.definition.task_handler import rate_limit_of
 from worker.runtime.exceptions import InvalidInput
 
 
@@ -55,7 +54,7 @@ def list_task_types(
     for task_type in sorted(types):
         handler = component.handler_by_task_type.get(task_type)
         is_give_up = is_give_up_type(task_type)
-        rate = rate_limit_of(handler) if handler and not is_give_up else None
+        rate = handler.rate_limit if handler and not is_give_up else None
         overview = TaskTypeOverview(
             type=task_type,
             status=status_by_type.get(task_type, TaskTypeStatus(task_type)),

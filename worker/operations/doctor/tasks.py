@@ -15,7 +15,7 @@ from persistence.waiting.reports.task_status import TaskTypeStatus
 from persistence.waiting.tasks.rates import Pace, is_rate_exhausted
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
-from worker.definition.task_handler import TaskHandlerClass, pace_of, rate_limit_of
+from worker.definition.task_handler import TaskHandlerClass, pace_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     MAX_DELAY_SECONDS,
@@ -111,7 +111,7 @@ def _describe_rates(attempts: AttemptReport) -> str:
 
 def _deploy_limit(handler: TaskHandlerClass) -> str:
     name = f"{handler.__qualname__}.rate_limit"
-    if rate := rate_limit_of(handler):
+    if rate := handler.rate_limit:
         return f"deploy a `{name}` below the present {rate}"
     return f"deploy a `{name}`, such as `Rate(5, per=timedelta(seconds=1))`"
 
@@ -128,7 +128,7 @@ def _explain_pause(
 ) -> CheckFinding:
     command = f"{cli_program_name()} resume {shlex.quote(tasks.type)}"
     remedy = f"The audit shows who has paused it. When the reason is gone, run `{command}`."
-    if tasks.paused and handler and not rate_limit_of(handler):
+    if tasks.paused and handler and not handler.rate_limit:
         remedy += " That is a burst of calls. If the called system limits them,"
         remedy += f" first {_deploy_limit(handler)}."
     return BACKLOG_CHECK_SUBJECT.warning(
@@ -210,7 +210,7 @@ def _check_rate(
     name = handler.__qualname__
     yield BACKLOG_CHECK_SUBJECT.warning(
         "tasks-rate-limited",
-        f"The tasks of {name} wait for its rate limit ({rate_limit_of(handler)})."
+        f"The tasks of {name} wait for its rate limit ({handler.rate_limit})."
         f" {_describe_due_tasks(statuses)}. They have become due faster than that, so the"
         f" newest will wait for about {format_duration(seconds_needed)}."
         f" {_describe_rates(attempts)}",
