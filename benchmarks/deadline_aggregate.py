@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The aggregate `entity`, changed so that each update sets a deadline: a module of `AGGREGATES`."""
 
 from dataclasses import dataclass

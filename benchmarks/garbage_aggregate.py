@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """Tasks that leave a megabyte of garbage each: a module of `AGGREGATES`."""
 
 import asyncio

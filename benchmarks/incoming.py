@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`python -m benchmarks.incoming [CHECKOUT]`: commands that are sent in a transaction, and calls.
 
 With the folder of another checkout, it also compares the time of a call with that release's.

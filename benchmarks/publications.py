@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`python -m benchmarks.publications`: how fast a relay sends publications, next to events.
 
 A consumer first stores an event and a publication for each command. Then a relay without

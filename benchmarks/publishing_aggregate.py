@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The aggregate `entity`, with a publication for each update: a module of `AGGREGATES`."""
 
 import os

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The aggregate `entity`, changed so that each update causes a task: a module of `AGGREGATES`."""
 
 import asyncio

@@ -26,7 +26,7 @@ from worker.runtime.project import load_aggregates_module
 from worker.tooling.dev import ports
 from worker.tooling.dev.processes import ServerProcess
 
-pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
+pytest_plugins = ["worker.testing.fixtures"]  # Some of them are replaced here.
 
 # A busy machine is no reason to fail, and each run tries the same examples.
 settings.register_profile(

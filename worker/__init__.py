@@ -58,7 +58,7 @@ _MODULE_BY_LAZY_EXPORT = {
     "Settings": "worker.settings",
     "Subscription": "worker.definition.subscription",
     "TaskHandler": "worker.definition.task_handler",
-    "TeamSettings": "worker.team",
+    "TeamSettings": "worker.settings",
     "compose": "worker.composition",
     "json_text": "worker.runtime.showing",
     "main": "worker.__main__",
@@ -87,8 +87,7 @@ if TYPE_CHECKING:
     from worker.definition.task_handler import TaskHandler
     from worker.runtime.exceptions import QueueMissing
     from worker.runtime.showing import json_text
-    from worker.settings import Settings, read_settings
-    from worker.team import TeamSettings
+    from worker.settings import Settings, TeamSettings, read_settings
 else:
 
     def __getattr__(name: str) -> object:

@@ -1,4 +1,4 @@
-"""The aggregates of this component. Add an entry to `AGGREGATES` for each new aggregate."""
+"""The sample component, which runs if `AGGREGATES` names no project."""
 
 import domain.entity
 from worker import Aggregate

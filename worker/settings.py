@@ -27,14 +27,35 @@ from worker.amqp.wire import parse_correlation_header_names
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import log
 from worker.runtime.project import aggregates_module_name, load_aggregates_module
-from worker.team import TeamSettings, read_team_settings
-
-ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
 
 _COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
 _MAX_QUEUE_OR_EXCHANGE_NAME_BYTES = 250
 _RETRY_DELAY_LIMIT_SECONDS = 1e6
+
+
+@dataclass(frozen=True, kw_only=True)
+class TeamSettings:
+    """The base class for the settings that a project adds to those of the component.
+
+    Return an instance of your subclass from `read_team_settings` in the project's `component.py`.
+    The `dependencies` function of an aggregate gets it by `settings.of(ShopSettings)`, or without
+    its type as `settings.team`.
+
+    Example:
+        ```python
+        @dataclass(frozen=True, kw_only=True)
+        class ShopSettings(TeamSettings):
+            largest_order: int
+
+
+        def read_team_settings(env: Env) -> ShopSettings:
+            return ShopSettings(largest_order=env.int("LARGEST_ORDER", 100))
+        ```
+    """
+
+
+ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -236,7 +257,7 @@ def read_settings() -> Settings:
     # In every process, because any of them could log it.
     register_secret_for_masking(os.environ.get("CONSOLE_TOKEN", ""))
     _check_prometheus_folder_writable()
-    read_project_settings = getattr(_project_module(), "read_team_settings", read_team_settings)
+    read_project_settings = getattr(_project_module(), "read_team_settings", None)
     sender = read_sender_settings()
     name = sender.component_name
     database_url = environment.read_database_url(
@@ -290,7 +311,7 @@ def read_settings() -> Settings:
         log_format=env.one_of(("console", "json"), "LOG_FORMAT", default_log_format),
         correlation_headers=correlation_headers,
         allowed_senders=env.optional("ALLOWED_SENDERS", permissions.parse_allowed_senders) or {},
-        team=read_project_settings(env),
+        team=read_project_settings(env) if read_project_settings else TeamSettings(),
     )
 
 
@@ -339,7 +360,7 @@ def import_aggregates_module() -> ModuleType:
 
 
 def _project_module() -> ModuleType | None:
-    """Return the module that may define `NAME` and `read_team_settings`. A clone has none."""
+    """Return the module that may define `NAME` and `read_team_settings`. The sample has none."""
     return import_aggregates_module() if project.project_package_name() else None
 
 

@@ -1,6 +1,6 @@
 """Finds the project that this program serves: the package of the module that `AGGREGATES` names.
 
-There is no project in a clone of the component, where the aggregates stand in our own packages.
+Without a project, the program serves the sample, which stands in our own packages.
 """
 
 import os
@@ -25,7 +25,7 @@ def import_aggregates_module() -> ModuleType | None:
 
 
 def project_package_name() -> str | None:
-    """Return the project's top-level package name, or None if the project is a framework clone."""
+    """Return the project's top-level package name, or None if there is no project."""
     name, _, _ = (aggregates_module_name_from_env() or "").partition(".")
     return name if name and name not in _FRAMEWORK_PACKAGE_NAMES else None
 
@@ -41,15 +41,13 @@ def migrations_folder() -> Path | None:
 def project_root_folder() -> Path:
     """Return the folder with pyproject.toml: the source folder or, as with `src/`, its parent."""
     source = source_folder()
-    is_in_parent = (source.parent / "pyproject.toml").is_file() and project_package_name()
+    is_in_parent = (source.parent / "pyproject.toml").is_file()
     return source.parent if is_in_parent and not (source / "pyproject.toml").is_file() else source
 
 
 def source_folder() -> Path:
-    """Return the folder that contains the project's package, or the packages of the clone."""
-    module = import_aggregates_module() if project_package_name() else None
-    if module is None:
-        return Path(__file__).parents[2]
+    """Return the folder that contains the project's package. There must be a project."""
+    module = import_module(os.environ["AGGREGATES"])
     depth = module.__name__.count(".") + hasattr(module, "__path__")
     return Path(module.__file__ or "").parents[depth]
 

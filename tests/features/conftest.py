@@ -9,8 +9,9 @@ from tests.sample.things import THING
 from tests.support.fixtures import make_system
 from tests.support.statement_cache import shared_statements
 from tests.support.system import System
-from tests.support.wire import Wire, WireWithServers
+from tests.support.wire import WireWithServers
 from worker import Aggregate
+from worker.testing import Wire
 from worker.testing.fixtures import backend, world
 from worker.testing.steps import it_is_refused, the_outcome_is
 

@@ -12,9 +12,9 @@ from tests.sample.aggregates import AGGREGATES, ORDER
 from tests.sample.order import CommandHandler, Order, OrderView, Place
 from tests.sample.thing import Create, UpdateValue
 from tests.sample.with_projection import metadata
-from tests.support.backends import Backend, MemoryBackend
-from tests.support.world import World
 from worker import Aggregate
+from worker.testing import World
+from worker.testing.backends import Backend, MemoryBackend
 
 
 class Handler(CommandHandler):

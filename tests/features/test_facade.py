@@ -10,7 +10,7 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from domain.exceptions import DomainError
 from domain.messages import Command, Event
 from tests.sample.thing import Create, UpdateValue
-from tests.support.world import World
+from worker.testing import World
 
 # The steps ask for the backend themselves, which is too late for its parameters.
 pytestmark = pytest.mark.usefixtures("backend")

@@ -4,7 +4,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.wire import Wire
+from worker.testing import Wire
 
 
 @pytest.fixture

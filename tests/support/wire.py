@@ -8,8 +8,6 @@ from tests.support.waiting import wait_for
 from worker.testing import Wire
 from worker.testing.wire import Published
 
-__all__ = ["Published", "Wire", "WireWithServers"]
-
 
 class WireWithServers(Wire):
     """A consumer and a relay as processes, with a broker between them and us."""

@@ -26,10 +26,10 @@ from schemas.errors import CatalogueError
 from tests.sample.thing_schemas import SCHEMAS
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.memory import MemoryRepository
 from worker import Aggregate
 from worker.composition import build_message_catalogue, compose
 from worker.runtime.exceptions import SettingsError
+from worker.testing import MemoryRepository
 
 BasketID = NewType("BasketID", UUID)
 Money = Annotated[Decimal, Meta(digits=9, places=2, min=0)]

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The sample on the wire and in its table, to the letter: other people's programs rely on it."""
 
 import json
@@ -12,8 +11,8 @@ from domain.entity import Create, EntityHandler, EntityID, UpdateValue
 from domain.messages import CommandID, EventID
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
-from tests.support.backends import aggregate_named
 from worker.composition import build_message_catalogue
+from worker.testing.scenarios import aggregate_named
 
 Created, Updated = EntityHandler.events
 COMMAND, ENTITY, EVENT = (f"00000000-0000-0000-0000-00000000000{n}" for n in (1, 2, 3))

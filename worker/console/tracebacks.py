@@ -53,8 +53,6 @@ def split_traceback(traceback: str) -> TracebackParts:
     first = offsets[0] if offsets else 0
     if _MEMBER_OF_GROUP in text[:first] or _CHAIN_PATTERN.search(text):
         first = 0  # An error must not be folded away.
-    # A clone has its aggregates within the framework's packages.
-    offsets = offsets or [frame.start() for frame in frames_outside_libraries(text)]
     if not offsets:
         return TracebackParts(causes, "", text, "", "")
     last = offsets[-1]

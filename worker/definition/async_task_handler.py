@@ -9,7 +9,7 @@ from domain.introspection.annotations import signature
 from domain.messages import Task
 from worker.definition.retry_later import raise_if_unanimous
 from worker.definition.task_handler import BaseTaskHandler, SettingsT, method_for
-from worker.team import TeamSettings
+from worker.settings import TeamSettings
 
 
 class AsyncTaskHandler(BaseTaskHandler[SettingsT]):

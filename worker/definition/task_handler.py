@@ -25,8 +25,7 @@ from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.definition.give_up import give_up_methods
 from worker.definition.rate import Rate, wrong_rate_limit_error
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Settings
-from worker.team import TeamSettings
+from worker.settings import Settings, TeamSettings
 
 if TYPE_CHECKING:
     import typing_extensions

@@ -5,7 +5,7 @@ from types import ModuleType
 
 from persistence.config.project import aggregates_module_name_from_env
 
-DEFAULT_AGGREGATES_MODULE = "worker.aggregates"  # in a clone, or with the sample alone
+DEFAULT_AGGREGATES_MODULE = "worker.aggregates"  # the sample
 
 
 def aggregates_module_name() -> str:

@@ -13,8 +13,8 @@ from worker.processing.failure_texts import (
 )
 from worker.runtime.exceptions import LifespanFailed
 from worker.runtime.logs.logger import log
+from worker.settings import TeamSettings
 from worker.tasks.timeouts import await_in_time
-from worker.team import TeamSettings
 
 _Entered = asyncio.Future[Exception | None]  # It has the error, if entering has failed.
 

@@ -10,10 +10,10 @@ from typing import Any
 
 from domain.plain_errors import cause_of_error, plain_error
 from worker.definition.async_task_handler import AsyncTaskHandler
+from worker.settings import TeamSettings
 from worker.tasks.attempt import isolated_context
 from worker.tasks.lifespan import Lifespan
 from worker.tasks.shared_loop import SharedLoop
-from worker.team import TeamSettings
 
 _WRONG_LOOP_MESSAGES = (
     "attached to a different loop",

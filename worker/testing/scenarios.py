@@ -24,7 +24,7 @@ from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import DecodedMessage
 from worker.processing.scheduler import encode_run
 from worker.runtime.environment import EnvVariableReader
-from worker.team import TeamSettings
+from worker.settings import TeamSettings
 from worker.testing.client import ScenarioClient, ScenarioTransport
 from worker.testing.explore.exploring import DEFAULT_SEQUENCE_LIMIT, FullSearch
 from worker.testing.explore.sampling import Sample

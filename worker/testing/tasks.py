@@ -22,6 +22,7 @@ from worker.definition.retry_later import RetryLater
 from worker.definition.task_handler import TaskQueries, check_task_handler_settings
 from worker.processing import ownership
 from worker.processing.follow_ups import FollowUpEncoder
+from worker.settings import TeamSettings
 from worker.tasks.attempt import (
     AttemptResult,
     FinishedAttempt,
@@ -33,7 +34,6 @@ from worker.tasks.attempt import (
 )
 from worker.tasks.recording import record_attempts
 from worker.tasks.timeouts import await_in_time
-from worker.team import TeamSettings
 from worker.testing.backends import open_reader, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.lifespans import is_about_another_loop, loop_of_tests, within_lifespan

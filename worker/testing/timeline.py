@@ -28,10 +28,9 @@ from worker.processing.incoming import message_from_row, open_reader, with_row
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
-from worker.settings import read_settings
+from worker.settings import TeamSettings, read_settings
 from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
 from worker.tasks.giving_up import give_up_task_id
-from worker.team import TeamSettings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after
 from worker.testing.foreign_events import ForeignEventSource
 from worker.testing.restoring import restoring

@@ -20,7 +20,7 @@ from worker.definition.component import read_definition
 from worker.processing.decoding import DecodedMessage
 from worker.processing.follow_ups import store_follow_up
 from worker.processing.scheduler import encode_run
-from worker.team import TeamSettings
+from worker.settings import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.foreign_events import translation_error
 from worker.testing.tasks import DEFAULT_GIVE_UP_REASON

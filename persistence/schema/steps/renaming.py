@@ -97,7 +97,7 @@ def _rehash_removed_ids(old_names: list[str], new_name: str) -> None:
     has_old_name = sa.or_(*(removed.c.aggregate_type == name for name in old_names))
     for id_column in (removed.c.integer_id, removed.c.text_id):
         if id_column.name not in stored_columns:
-            continue  # In a clone, this migration may run before the one that adds the column.
+            continue  # The component's migration that adds the column may not have run yet.
         query = sa.select(removed.c.aggregate_id, id_column)
         rows = connection.execute(query.where(has_old_name, id_column.is_not(None)))
         keys = [

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The examples of clients, one of which a new aggregate's own is made from."""
 
 import subprocess

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """Programs of examples/libraries whose libraries are here; all of them: `make libraries`."""
 
 import re

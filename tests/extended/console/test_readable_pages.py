@@ -109,8 +109,9 @@ def test_a_traceback_begins_with_the_code_of_the_project(root):
     assert parts == ("", outer, first, last.rstrip(), f"\n{framework}KeyError: 1")
 
 
-def test_a_traceback_without_code_of_the_project_is_shown_whole():
-    text = f"{frame('/lib/site-packages/worker/a.py')}KeyError: 1"
+@pytest.mark.parametrize("root", [Path(worker.__file__).parents[1], "/lib/site-packages"])
+def test_a_traceback_without_code_of_the_project_is_shown_whole(root):
+    text = f"{frame(f'{root}/worker/a.py')}KeyError: 1"
     assert split_traceback(text) == ("", "", text, "", "")
 
 

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The pages about debugging, testing, changing a message and clones, followed as printed."""
 
 from pathlib import Path

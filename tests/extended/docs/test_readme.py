@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The commands and the service of README.md work as printed."""
 
 import json

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The pages of docs/tutorial, followed to the letter."""
 
 import ast

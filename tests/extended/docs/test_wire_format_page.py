@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """The messages that docs/reference/wire-format.md shows are those of the component."""
 
 import json

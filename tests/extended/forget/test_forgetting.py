@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`worker forget`: nothing that somebody wrote is left, and a repeat is still known."""
 
 import json

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """A project with data goes through the changes of how-to/change-a-class.md."""
 
 import re

@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from enum import Enum
 from io import StringIO
 from pathlib import Path
-from shutil import copy, copytree
+from shutil import copytree
 from textwrap import dedent, indent
 from threading import Thread
 from time import sleep
@@ -44,7 +44,6 @@ from persistence.schema import migrating
 from persistence.schema.history import (
     MigrationHistory,
     import_all_table_modules,
-    is_builtin_migration,
 )
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.tables import dead_letters
@@ -52,6 +51,7 @@ from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.databases import on_empty_postgresql, on_empty_sqlite
 from tests.support.messages import CREATE, create, read
+from tests.support.new_project import NewProject
 from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
@@ -256,30 +256,15 @@ accounts = Table(
 def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
     empty_database_url, tmp_path
 ):
-    for package in PACKAGES:
-        copytree(ROOT / package, tmp_path / package)
-    copy(ROOT / "pyproject.toml", tmp_path)
-    (tmp_path / "persistence" / "sample_account").mkdir()
-    (tmp_path / "persistence" / "sample_account" / "table.py").write_text(TABLE)
-    (tmp_path / "persistence" / "sample_account" / "__init__.py").touch()
-
-    def run(*arguments: str) -> subprocess.CompletedProcess[str]:
-        variables = {"DATABASE_URL": empty_database_url, "PYTHONPATH": str(tmp_path)}
-        return interpreter.run(arguments, environment(**variables), tmp_path)
-
-    first = run("worker", "migrate")
-    assert first.returncode == 1
-    assert first.stderr.startswith(
+    project = NewProject(tmp_path, DATABASE_URL=empty_database_url)
+    project.write("shop/persistence/sample_account/table.py", TABLE)
+    project.write("shop/persistence/sample_account/__init__.py", "")
+    project.write("shop/persistence/__init__.py", "")
+    assert (
         "Error: The program has tables or columns that no migration makes: sample_accounts."
-        " Write one: "
-    )
-    for arguments in (
-        ("worker", "new", "migration", "accounts"),
-        ("worker", "migrate"),
-        ("alembic", "check"),
-    ):
-        result = run(*arguments)
-        assert result.returncode == 0, result.stderr
+        ' Write one: `shop new migration "'
+    ) in project.refusal("shop migrate")
+    project.call("shop new migration accounts", "shop migrate", "alembic check")
 
 
 @pytest.mark.slow
@@ -825,8 +810,6 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
 def test_no_migration_needs_code_that_may_change():
     """What a migration does would change with it, on each database that has yet to take it."""
     for path in sorted((ROOT / "persistence" / "migrations" / "versions").glob("*.py")):
-        if not is_builtin_migration(path.stem.partition("_")[0]):
-            continue  # A clone's own migrations may use `persistence.steps`, which is stable.
         for statement in ast.walk(ast.parse(path.read_text())):
             names = []
             if isinstance(statement, ast.Import):

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """A migration that is written after a process has started is not one of that process."""
 
 import httpx

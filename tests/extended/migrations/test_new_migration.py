@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`new migration`: what the tables of a project have, and its migrations do not make."""
 
 import subprocess

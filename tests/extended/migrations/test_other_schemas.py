@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """Migrations that reach beyond the component's own PostgreSQL schema."""
 
 import pytest

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """After migrations are squashed or deleted, `migrate` applies each change or says what to do."""
 
 from contextlib import ExitStack

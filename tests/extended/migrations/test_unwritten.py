@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`new migration` names the constraints, indexes and types for which it writes no step."""
 
 from random import Random

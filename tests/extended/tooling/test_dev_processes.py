@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """`worker dev`: a copy of the repository is worked on while the component runs."""
 
 import json

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """Installed from a package, without a checkout: a project is begun, changed, tried and run."""
 
 import re

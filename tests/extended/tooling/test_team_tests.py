@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """A project of one's own, with one aggregate, whose tests run by `-p worker.testing`."""
 
 import re

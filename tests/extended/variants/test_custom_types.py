@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """Columns with types of a project or a library, from their migration to `forget`."""
 
 import json

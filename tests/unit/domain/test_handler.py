@@ -17,7 +17,7 @@ from tests.sample.thing import (
     UpdateValue,
     new_thing_id,
 )
-from tests.support.memory import MemoryRepository
+from worker.testing import MemoryRepository
 
 
 class FullDisk(Exception):

@@ -28,9 +28,9 @@ from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.kinds import NewWaitingCommand, Reason
-from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
 from tests.support.retrying import LONG_AGO
+from worker.testing.backends import TEST_COMPONENT_NAME
 
 EVENT = OutgoingMessage(
     type="thing.Created",

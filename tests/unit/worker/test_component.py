@@ -21,8 +21,7 @@ from worker.component import Component
 from worker.composition import compose
 from worker.dispatch import Dispatcher
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Settings
-from worker.team import TeamSettings
+from worker.settings import Settings, TeamSettings
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -20,7 +20,7 @@ from worker.tooling.dev import processes
 from worker.tooling.dev.processes import CommandTimeout, ServerFailed, ServerProcess
 from worker.tooling.dev.progress import dev_terminal_output, show_progress_spinner
 
-# In a clone of the repository, these packages are watched. In a project, only its own package is.
+# With the sample, these packages are watched. In a project, only its own package is.
 PACKAGES_WATCHED_IN_REPO_CHECKOUT = ("domain", "schemas", "persistence", "worker")
 FILE_SAVE_DEBOUNCE_MILLISECONDS = 100
 WORKER_POLL_INTERVAL_MILLISECONDS = 200

@@ -39,7 +39,7 @@ class AggregateList:
 
     @classmethod
     def read_from_project(cls) -> "AggregateList":
-        """Parse the file that defines `AGGREGATES` in the current project or clone."""
+        """Parse the file that defines `AGGREGATES` in the current project."""
         file = project.project_root_folder() / aggregates_module_path()
         source = read_python_source_file(file)
         names = {

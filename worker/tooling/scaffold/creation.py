@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 from dataclasses import make_dataclass
-from importlib import import_module
 from pathlib import Path
 from uuid import UUID
 
+from domain.entity import EntityDTO
 from persistence.columns import metadata
 from persistence.mapping import Mapping
 from persistence.schema import history, writing
@@ -24,7 +24,7 @@ def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[
     """Return the unformatted text of each file that a new aggregate creates or edits, by path.
 
     Raises:
-        InvalidInput: The name is in use, or the sample is missing.
+        InvalidInput: The name is in use.
     """
     entries = AggregateList.read_from_project()
     if name.package in entries.entries_by_name:
@@ -45,9 +45,7 @@ def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[
 
     texts = sample.render_aggregate_templates(name, id_type)
     migration = writing.NextMigration(name.package)
-    # Imported only here, because a clone may have removed the sample.
-    sample_dto = import_module("domain.entity").EntityDTO
-    dto = make_dataclass(sample_dto.__name__, [("id", id_type)], bases=(sample_dto,), eq=False)
+    dto = make_dataclass(EntityDTO.__name__, [("id", id_type)], bases=(EntityDTO,), eq=False)
     mapping = Mapping(dto, table(name.table))
     texts[migration.path] = migration.source_creating([mapping.table])
 

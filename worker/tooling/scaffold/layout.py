@@ -1,4 +1,4 @@
-"""Locates the source files of a project or clone, and finds those that import an aggregate."""
+"""Locates the source files of a project, and finds those that import an aggregate."""
 
 import ast
 import re
@@ -10,9 +10,9 @@ from persistence.config import project
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import aggregates_module_name
 
-# The packages in which an aggregate has modules. In a project, they are inside its own package.
+# The packages in which an aggregate has modules, inside the project's own package.
 AGGREGATE_LAYER_PACKAGES = ("domain", "schemas", "persistence")
-# The folder that contains the component's packages: a clone, or site-packages.
+# The folder that contains the component's packages: its repository, or site-packages.
 INSTALL_FOLDER = Path(__file__).resolve().parents[3]
 
 # Captures `order` in `domain.order.Create` and in `shop.domain.order`.
@@ -21,21 +21,36 @@ _AGGREGATE_MODULE_PATTERN = re.compile(
 )
 
 
-def project_root_folder() -> Path:
-    """Return the root folder of the project or clone.
+def project_package() -> str:
+    """Return the name of the project's package.
 
     Raises:
-        InvalidInput: The code runs from an installed package, and not from its source folder.
+        InvalidInput: There is no project.
     """
-    folder = project.project_root_folder()
-    if (folder / "pyproject.toml").is_file():
-        return folder
     package = project.project_package_name()
-    if package:
-        remedy = f"Write one, or install {package} from its own folder with `pip install -e`"
-    else:
-        remedy = "Use your project's command, such as `shop`, or create a project by `worker init`"
-    raise InvalidInput(f"There is no pyproject.toml in {folder}. {remedy}.")
+    if package is None:
+        raise InvalidInput(
+            "This command works only in a project. Use your project's command, such as `shop`, or"
+            " create a project by `worker init`."
+        )
+    return package
+
+
+def project_root_folder() -> Path:
+    """Return the root folder of the project.
+
+    Raises:
+        InvalidInput: There is no project, or it runs from an installed package, and not from its
+            source folder.
+    """
+    package = project_package()
+    folder = project.project_root_folder()
+    if not (folder / "pyproject.toml").is_file():
+        raise InvalidInput(
+            f"There is no pyproject.toml in {folder}. Write one, or install {package} from its own"
+            " folder with `pip install -e`."
+        )
+    return folder
 
 
 def source_path(path: str) -> str:

@@ -31,7 +31,7 @@ def format_with_ruff(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
     if find_spec("ruff") is None:
         raise InvalidInput(
             "ruff is needed to format the generated files, but is not installed. Run"
-            ' `pip install "ddd-component[project]"`, or `make setup` in a clone.'
+            ' `pip install "ddd-component[project]"`.'
         )
     with TemporaryDirectory() as folder_name:
         folder = Path(folder_name)

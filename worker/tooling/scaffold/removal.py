@@ -1,7 +1,6 @@
 """Plans the removal of an aggregate: the files to delete, and the migration for its tables."""
 
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
@@ -16,10 +15,10 @@ from worker.tooling.scaffold import sample
 from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.changes import FileChanges
 from worker.tooling.scaffold.layout import (
-    AGGREGATE_LAYER_PACKAGES,
     aggregates_module_path,
     find_files_importing_aggregate,
     list_project_files_at,
+    project_package,
     read_python_source_file,
     source_path,
 )
@@ -128,10 +127,8 @@ def _check_aggregate_has_no_dependents(
 ) -> None:
     """Refuse to remove an aggregate that production code, a table or another aggregate needs."""
     # Imports in tests and examples do not prevent the removal. The user is told to update them.
-    package = project.project_package_name()
-    packages = [package] if package else [*AGGREGATE_LAYER_PACKAGES, "worker"]
-    production_folders = tuple(f"{source_path(each)}/" for each in packages)
-    dependents = [path for path in importing_files if path.startswith(production_folders)]
+    package_folder = f"{source_path(project_package())}/"
+    dependents = [path for path in importing_files if path.startswith(package_folder)]
     dependents += writing.tables_referring_to(tables)
     for entry in load_aggregates_module().AGGREGATES:
         if aggregate.name in entry.others.values():
@@ -161,10 +158,7 @@ def _unedited_generated_files(
 ) -> set[str]:
     """Return the paths of an aggregate's files that `new aggregate` would generate identically."""
     root = project.project_root_folder()
-    generated = dict(migration_texts)
-    if name.package != sample.SAMPLE_AGGREGATE_NAME:
-        with suppress(InvalidInput):  # raised if the sample was removed or edited
-            generated |= sample.render_aggregate_templates(name, id_type)
+    generated = migration_texts | sample.render_aggregate_templates(name, id_type)
     return {
         path
         for path, text in format_with_ruff(root, generated).items()

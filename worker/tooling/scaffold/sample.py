@@ -5,18 +5,15 @@ from collections.abc import Mapping
 from pathlib import Path
 from uuid import UUID
 
-from persistence.config import project
-from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import names
 from worker.tooling.scaffold.layout import (
     AGGREGATE_LAYER_PACKAGES,
     INSTALL_FOLDER,
-    read_python_source_file,
+    project_package,
     source_path,
 )
 
-SAMPLE_AGGREGATE_NAME = "entity"
 AGGREGATE_TEMPLATE_PATHS = (
     "domain/entity.py",
     "tests/features/entity.feature",
@@ -30,15 +27,6 @@ OPTIONAL_AGGREGATE_FILE_PATHS = (
     "persistence/entity.py",
     "persistence/entity",
 )
-# Removing the sample also deletes these paths, and tests and benchmarks that begin with the marker.
-PATHS_DELETED_WITH_SAMPLE_AGGREGATE = (
-    "worker/tooling/scaffold/sample_files",
-    "contract/0.1.0.json",
-    "contract/samples",
-)
-SAMPLE_TEST_FILE_HEADER_COMMENT = "# This goes with the sample aggregate.\n"
-# A template ends before this comment.
-END_OF_TEMPLATE_MARKER = "\n\n# `new aggregate` does not copy the rest of this file.\n"
 # Symbolic links to the templates outside our packages, so that a wheel includes them.
 TEMPLATE_SYMLINKS_FOLDER = Path(__file__).parent / "sample_files"
 # Appended to the generated tests: a scenario that fails until the user writes a business rule.
@@ -82,45 +70,26 @@ def check_generated_id(world: World) -> None:
 def adapt_sample_path_to_aggregate(sample_path: str, name: names.NameSpellings) -> str:
     """Convert the path of a sample file to the path of that file for another aggregate."""
     path = names.replace_sample_aggregate_name(sample_path, name)
-    package = project.project_package_name()
-    if package is None:
-        return path
     if path.partition("/")[0] in AGGREGATE_LAYER_PACKAGES:
-        return source_path(f"{package}/{path}")
+        return source_path(f"{project_package()}/{path}")
     return path.replace("tests/features/", "tests/")
 
 
 def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:
     """Rewrite the sample aggregate's source text with a new aggregate's and project's names."""
-    package = project.project_package_name()
-    if package:
-        component_name = getattr(load_aggregates_module(), "NAME", "component")
-        text = text.replace(
-            '"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"'
-        )
-        text = _SAMPLE_MODULE_PATTERN.sub(rf"{package}\2\1", text)
+    component_name = getattr(load_aggregates_module(), "NAME", "component")
+    text = text.replace('"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"')
+    text = _SAMPLE_MODULE_PATTERN.sub(rf"{project_package()}\2\1", text)
     return names.replace_sample_aggregate_name(text, name)
 
 
 def read_aggregate_templates() -> dict[str, str]:
-    """Read the template files for a new aggregate, by path, with a placeholder test appended.
-
-    Raises:
-        InvalidInput: A file of the sample is missing.
-    """
+    """Read the template files for a new aggregate, by path, with a placeholder test appended."""
     templates = {}
     for path in AGGREGATE_TEMPLATE_PATHS:
         link = TEMPLATE_SYMLINKS_FOLDER / f"{path.replace('/', '.')}.txt"
         file = link if link.is_file() else INSTALL_FOLDER / path
-        if not file.is_file():
-            raise InvalidInput(
-                f"A new aggregate is copied from the sample, but {path} is missing."
-                " Restore it from git, or use a complete clone."
-            )
-        text, _, _ = file.read_text().partition(END_OF_TEMPLATE_MARKER)
-        # Only the sample has to leave the name `CommandHandler` free, as an alias of its handler.
-        text = text.replace("\nimport domain\n", "\nfrom domain import CommandHandler\n")
-        text = text.replace("(domain.CommandHandler[", "(CommandHandler[")
+        text = file.read_text()
         if path in PLACEHOLDER_TEST_FILE_BY_TEMPLATE:
             text += PLACEHOLDER_TEST_FILE_BY_TEMPLATE[path].read_text()
         templates[path] = text
@@ -138,37 +107,19 @@ def render_aggregate_templates(name: names.NameSpellings, id_type: type = UUID) 
 
 def possible_aggregate_file_paths(name: names.NameSpellings) -> list[str]:
     """Return the paths of all files and folders that may belong to an aggregate."""
-    result = [
+    return [
         adapt_sample_path_to_aggregate(path, name)
         for path in AGGREGATE_TEMPLATE_PATHS + OPTIONAL_AGGREGATE_FILE_PATHS
     ]
-    if name.package == SAMPLE_AGGREGATE_NAME:
-        result += PATHS_DELETED_WITH_SAMPLE_AGGREGATE
-        root = project.project_root_folder()
-        files = [*root.glob("tests/**/*.py"), *root.glob("benchmarks/*.py")]
-        for file in sorted(files):
-            if read_python_source_file(file).startswith(SAMPLE_TEST_FILE_HEADER_COMMENT):
-                result.append(str(file.relative_to(root)))
-    return result
 
 
 def adapt_templates_to_id_type(templates: Mapping[str, str], id_type: type) -> dict[str, str]:
-    """Return the templates with ids of this type. Formatting removes imports that become unused.
-
-    Raises:
-        InvalidInput: The sample was edited, and lacks a passage that must be replaced.
-    """
+    """Return the templates with ids of this type. Formatting removes the imports left unused."""
     adapted = dict(templates)
     if id_type is UUID:
         return adapted
     for path, replacements in _replacements_by_template_path(id_type).items():
         for old, new in replacements.items():
-            if old not in adapted[path]:
-                raise InvalidInput(
-                    f"`--id {id_type.__name__}` must replace `{old.strip().splitlines()[0]}` in"
-                    f" the sample's {path}, but that passage was edited. Restore it from git, or"
-                    " omit `--id` and change the type of the id yourself. Nothing was changed."
-                )
             adapted[path] = adapted[path].replace(old, new)
     return adapted
 

@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """A new project whose aggregate has integer or text ids works as it is generated."""
 
 import re

@@ -53,7 +53,8 @@ def test_a_file_that_is_edited_keeps_its_encoding_and_its_line_ends(root, mark):
     assert file.read_bytes() == mark + b"first = 1\r\nsecond = '" + e + b"'\r\n"
 
 
-def test_a_folder_may_have_any_name(tmp_path):
+def test_a_folder_may_have_any_name(tmp_path, monkeypatch):
+    monkeypatch.setenv("AGGREGATES", "tests.sample.things")
     root = tmp_path / 'Ann\'s "work" (new) \\ ü'
     root.mkdir()
     (root / "pyproject.toml").touch()

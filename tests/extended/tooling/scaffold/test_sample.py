@@ -1,27 +1,47 @@
-# This goes with the sample aggregate.
 """What is made from the sample, and what it cannot be called."""
 
 import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from worker.tooling.scaffold import creation, sample
-from worker.tooling.scaffold.aggregate_list import AggregateList
-from worker.tooling.scaffold.layout import INSTALL_FOLDER, aggregates_module_path
 from worker.tooling.scaffold.names import NameSpellings
 
 CART = NameSpellings("shopping_cart")
+FILES = (
+    "component.py",
+    "domain/money.py",
+    "domain/billing/rules.py",
+    "schemas/codec.py",
+    "persistence/mapping.py",
+    "persistence/migrations/README",
+)
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Make `kiosk`, whose files are empty, the current project."""
+    for path in (tmp_path / "kiosk" / name for name in FILES):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch()
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setenv("AGGREGATES", "kiosk.component")
+    yield
+    for name in ("kiosk", "kiosk.component"):
+        sys.modules.pop(name, None)
 
 
 @pytest.mark.parametrize(
     ("package", "obstacle"),
     [
-        ("messages", "domain/messages.py already exists"),
-        ("repository", "domain/repository.py already exists"),
-        ("exceptions", "domain/exceptions.py already exists"),
-        ("codec", "schemas/codec.py already exists"),
-        ("mapping", "persistence/mapping.py already exists"),
-        ("migrations", "persistence/migrations already exists"),
+        ("money", "kiosk/domain/money.py already exists"),
+        ("billing", "kiosk/domain/billing already exists"),
+        ("codec", "kiosk/schemas/codec.py already exists"),
+        ("mapping", "kiosk/persistence/mapping.py already exists"),
+        ("migrations", "kiosk/persistence/migrations already exists"),
         ("retry", "the table retries already exists"),
         ("dead_letter", "the table dead_letters already exists"),
         ("command", "`Command` has another meaning in the template domain/entity.py"),
@@ -39,14 +59,13 @@ def test_a_name_that_something_else_has_is_refused(package, obstacle):
 
 @pytest.mark.parametrize("package", ["account", "shopping_cart", "handlers", "entity_group", "box"])
 def test_nothing_stands_in_the_way_of_a_good_name(package):
-    is_taken = (
-        package
-        in AggregateList((INSTALL_FOLDER / aggregates_module_path()).read_text()).entries_by_name
-    )  # by a team
-    assert all(
-        is_taken and o.endswith("exists")
-        for o in creation.find_aggregate_name_conflicts(NameSpellings(package))
-    )
+    assert list(creation.find_aggregate_name_conflicts(NameSpellings(package))) == []
+
+
+def test_the_sample_has_each_passage_that_another_id_type_replaces():
+    templates = sample.read_aggregate_templates()
+    for path, replacements in sample._replacements_by_template_path(int).items():
+        assert [old for old in replacements if old not in templates[path]] == []
 
 
 def test_nothing_of_the_sample_s_name_is_left_in_what_is_made():
@@ -58,10 +77,3 @@ def test_nothing_of_the_sample_s_name_is_left_in_what_is_made():
 def test_nothing_that_is_made_calls_itself_a_sample():
     for text in sample.render_aggregate_templates(CART).values():
         assert "sample" not in text.lower()
-
-
-def test_a_generated_aggregate_does_not_get_the_old_name_of_the_handler():
-    source = sample.render_aggregate_templates(CART)["domain/shopping_cart.py"]
-    assert "class ShoppingCartHandler(CommandHandler[ShoppingCart]):" in source
-    assert "CommandHandler =" not in source
-    assert "#" not in source

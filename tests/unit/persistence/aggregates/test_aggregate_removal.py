@@ -23,9 +23,9 @@ from persistence.unit_of_work import create_repository
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import lines, metadata, orders
-from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import rows
 from tests.support.triggers import leave_out
+from worker.testing.backends import TEST_COMPONENT_NAME
 
 
 class Bug(Exception):

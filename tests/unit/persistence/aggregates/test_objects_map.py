@@ -33,8 +33,8 @@ from persistence.engine.errors import MappingError
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO
 from tests.sample.order_table import MAPPING, metadata, orders
-from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import rows
+from worker.testing.backends import TEST_COMPONENT_NAME
 
 
 class Bug(Exception):

@@ -31,9 +31,9 @@ from persistence.engine.errors import CommandRefused, ConcurrentWrite, Transacti
 from tests.sample.thing import CommandHandler, Create, ThingID, UpdateValue
 from tests.sample.thing_table import things
 from tests.sample.things import THING
-from tests.support.backends import TEST_COMPONENT_NAME, reading
 from tests.support.component import rows
 from tests.support.waiting import wait_for
+from worker.testing.backends import TEST_COMPONENT_NAME
 
 
 class Bug(Exception):
@@ -61,6 +61,11 @@ class Work:
     def state(self, thing_id: ThingID) -> tuple[str | None, int] | None:
         thing = self.repository.find(thing_id)
         return (thing.dto.value, thing.dto.version) if thing else None
+
+
+def reading(database: Database) -> Database:
+    """Open the same database read-only. The caller must dispose of it."""
+    return Database(database.url.render_as_string(hide_password=False), read_only=True)
 
 
 @pytest.fixture

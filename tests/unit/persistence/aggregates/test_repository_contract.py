@@ -12,7 +12,7 @@ from domain.exceptions import AlreadyExists, NotFound
 from domain.messages import CommandID
 from tests.sample.thing import Created, Thing, ThingID, ThingView, Updated, new_thing_id
 from tests.sample.things import THING
-from tests.support.backends import Backend
+from worker.testing.backends import Backend
 
 CREATED = Created(command_id=CommandID(uuid4()), thing_id=new_thing_id())
 UPDATED = Updated(command_id=CommandID(uuid4()), thing_id=new_thing_id(), value="blue")

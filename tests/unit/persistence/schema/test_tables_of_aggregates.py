@@ -1,5 +1,6 @@
 """The migrations that make and drop the tables of an aggregate."""
 
+import sys
 from collections.abc import Iterator
 from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
@@ -13,12 +14,8 @@ from sqlalchemy.dialects.postgresql import JSONB
 
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.schema.history import MigrationHistory
 from persistence.schema.writing import NextMigration, tables_of, tables_referring_to
-from tests.support.project import ROOT
-from worker.runtime.project import load_aggregates_module
-
-VERSIONS = ROOT / "persistence" / "migrations" / "versions"
+from worker.aggregates import AGGREGATES
 
 
 class Money(TypeDecorator[str]):
@@ -31,6 +28,21 @@ class Money(TypeDecorator[str]):
 class Notes(TypeDecorator[str]):
     impl = JSONB
     cache_ok = True
+
+
+@pytest.fixture(autouse=True)
+def migrations(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The empty folder of migrations of the current project."""
+    (folder := tmp_path / "migrations").mkdir()
+    project = ModuleType("boxes")
+    vars(project).update(
+        __file__=str(tmp_path / "boxes" / "__init__.py"), AGGREGATES=(), MIGRATIONS=folder
+    )
+    project.__spec__ = spec_from_file_location("boxes", project.__file__)
+    project.__path__ = []
+    monkeypatch.setitem(sys.modules, "boxes", project)
+    monkeypatch.setenv("AGGREGATES", "boxes")
+    return folder
 
 
 @pytest.fixture
@@ -114,12 +126,12 @@ def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(tmp_path):
     assert "from sqlalchemy.dialects import postgresql" in text
 
 
-def test_the_next_migration_comes_after_the_newest():
+def test_the_next_migration_comes_after_the_newest(migrations):
+    (migrations / "0001_a.py").write_text("revision, down_revision = '0001_a', None")
+    (migrations / "0002_b.py").write_text("revision, down_revision = '0002_b', '0001_a'")
     newest, following = NextMigration("box", instead_of_newest=True), NextMigration("box")
-    last = max(int(path.name[:4]) for path in VERSIONS.glob("[0-9]*") if path.name[4] == "_")
-    assert (following.down_revision,) == MigrationHistory().parents_of()
-    assert following.path == f"persistence/migrations/versions/{last + 1:04}_box.py"
-    assert newest.path == f"persistence/migrations/versions/{last:04}_box.py"
+    assert (following.down_revision, following.path) == ("0002_b", "migrations/0003_box.py")
+    assert (newest.down_revision, newest.path) == ("0001_a", "migrations/0002_box.py")
 
 
 def test_only_a_migration_that_drops_says_what_older_workers_need(orders):
@@ -130,7 +142,7 @@ def test_only_a_migration_that_drops_says_what_older_workers_need(orders):
 def test_the_tables_of_an_aggregate_are_its_own_and_those_that_its_modules_define(tmp_path):
     module = tmp_path / "turnover.py"
     module.write_text('ours = Table("outbox", metadata, Column("id", Uuid))')
-    mapping = load_aggregates_module().AGGREGATES[0].mapping
+    mapping = AGGREGATES[0].mapping
     names = [table.name for table in tables_of(mapping, [module])]
     assert sorted(names) == sorted([mapping.table.name, "outbox"])
 

@@ -1,5 +1,0 @@
-"""Re-export the scenario state of `worker.testing`."""
-
-from worker.testing import World
-
-__all__ = ["World"]
