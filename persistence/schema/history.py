@@ -3,7 +3,8 @@
 The first migrations are called 0001 to 0010. After them there are two branches: the component goes
 on with c013, c014 and so on, and a project with 0011_colour, 0012_size and so on. The description
 in a project's ids keeps two people who write a migration at the same time from choosing the same
-id. In a clone, both branches are in one folder, and a migration may merge them.
+id. A database that a clone of the component has migrated records both branches in the component's
+version table, perhaps as one migration that merges them, until `migrate` moves the project's.
 """
 
 import re
@@ -52,8 +53,6 @@ _pinned_migrations: dict[tuple[Path, ...], list[Script]] = {}  # by the folders 
 @dataclass(frozen=True)
 class MigrationHistory:
     """The migrations that share one Alembic version table.
-
-    In a clone, the component's history also contains the migrations that its users have added.
 
     Attributes:
         folders: The folders with the migration files.
@@ -183,16 +182,14 @@ def all_migrations() -> list[Script]:
 
 
 def import_all_table_modules() -> None:
-    """Import every module that defines tables of a project or a clone.
+    """Import every module that defines tables of the project.
 
-    If `AGGREGATES` is not set, the caller must have imported the clone's aggregates.
+    If `AGGREGATES` is not set, the caller must have imported the sample.
     """
     project.import_aggregates_module()
-    package = (
-        f"{project.project_package_name()}.persistence"
-        if project.migrations_folder()
-        else "persistence"
-    )
+    if project.migrations_folder() is None:
+        return
+    package = f"{project.project_package_name()}.persistence"
     if find_spec(package) is None:
         return
     folders = getattr(import_module(package), "__path__", [])  # A single file has none.

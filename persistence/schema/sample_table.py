@@ -16,9 +16,10 @@ _MENTION_PATTERN = re.compile(rf"""(?P<creation>create_table\(\s*["'])?\b{SAMPLE
 
 
 def needs_sample_table() -> bool:
-    """Tell whether this is a clone, or a project that uses the table without creating it.
+    """Tell whether the program uses the table without creating it.
 
-    Such a project lists the sample aggregate, or has a migration that changes or drops its table.
+    Such a program lists the sample aggregate, or has a migration that changes or drops its table.
+    One without a folder of migrations always gets the table.
     """
     if project.migrations_folder() is None:
         return True

@@ -138,7 +138,7 @@ def clone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Database
 
 
 def leave(clone: Path, project: Path) -> None:
-    """Move the team's migrations, as OLDER-INSTALLATIONS.md says."""
+    """Move the team's migrations to the project, and leave the component's."""
     for path in clone.glob("*.py"):
         if not is_builtin_migration(path.stem.partition("_")[0]):
             path.rename(project / path.name)
