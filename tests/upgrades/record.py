@@ -19,7 +19,7 @@ from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import uuid4
 
 import pika
@@ -32,10 +32,21 @@ from tests.support.postgresql import PostgreSQLServer
 from tests.support.retrying import make_due
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
+from tests.upgrades import orders
+from tests.upgrades.bank import FAILING_CENTS, PUBLICATIONS, UNTRANSLATABLE_CENTS, Bank
 from tests.upgrades.commands import close, create, place, update
-from tests.upgrades.release import NAME, PROJECT, STORED_WORK, Release, as_text, lines
+from tests.upgrades.release import (
+    NAME,
+    PROJECT,
+    SERVICE,
+    STORED_WORK,
+    VALUES,
+    Release,
+    as_text,
+    lines,
+)
 from tests.upgrades.shop import Shop
-from tests.upgrades.workload import IS_RUN, ONLY_SHARD, PARCEL_ID, Workload, copy_component_into
+from tests.upgrades.workload import IS_RUN, ONLY_SHARD, PARCEL_ID, Workload
 from tools.postgresql import postgresql_programs
 from tools.rabbitmq import rabbitmq
 from tools.servers import postgresql
@@ -61,6 +72,13 @@ COPY_BALANCE = {
         {TRIGGER} EXECUTE FUNCTION write_copy()
     """,
 }
+
+
+class Recording(NamedTuple):
+    """What a scene has left: what the release knew, and the dump of its database."""
+
+    known: dict[str, object]
+    dump: str
 
 
 class Scene:
@@ -91,17 +109,10 @@ class Scene:
         with Database(system.database_url) as database:
             make_due(database)
         self._send([create(), update(self.entity, "last", reply_to="nobody")], "applied")
-        messages = self._take(system.queue)
+        messages = _take(system, system.queue)
         self._send([create()], "failed")
         self._kill_takers()
-        return messages + self._take(f"{system.queue}.dead")
-
-    def shown(self) -> dict[str, list[dict[str, object]]]:
-        """Return what the release shows of its tables, but for what changes with the hour."""
-        shown = {words: self._call(*words.split(), "--json") for words in SHOWN}
-        for group in shown["dead groups"]:
-            del group["trend"]
-        return shown
+        return messages + _take(system, f"{system.queue}.dead")
 
     def _remove(self) -> None:
         """Leave what stays of a removed aggregate; as the sample removes none, of an order."""
@@ -164,12 +175,6 @@ class Scene:
         relay = system.start("relay", root=self._root)
         wait_for(lambda: system.count("outbox") == 0, "all published")
         assert relay.stop() == 0, relay.log()
-
-    def _take(self, queue: str) -> list[dict[str, object]]:
-        with pika.BlockingConnection(pika.URLParameters(self._system.amqp_url)) as connection:
-            taken = [*iter(lambda: connection_get(connection, queue), None)]
-        assert taken, f"nothing was in {queue}"
-        return taken
 
     def _kill_takers(self) -> None:
         """Take the command as often as its limit allows, and let go of it each time."""
@@ -263,9 +268,8 @@ class StoredWorkScene:
 class ProjectScene:
     """A project leaves incoming commands, and tasks whose results change a private aggregate."""
 
-    def __init__(self, system: System, root: Path, folder: Path) -> None:
-        self._system, self._folder = system, folder
-        self._shop = Shop(system, folder, root)
+    def __init__(self, system: System, shop: Shop) -> None:
+        self._system, self._shop = system, shop
 
     def play(self) -> dict[str, object]:
         """Return the project's files, and the amounts of the top-ups that must take effect."""
@@ -291,14 +295,8 @@ class ProjectScene:
         return {
             "amounts": [1, 2, 4, 8, 16, 32],
             "states": {name: json.loads(shop.call("show", name, "1")) for name in ("card", "till")},
-            "histories": {
-                subject: json.loads(shop.call("history", *subject.split(), "--json"))["entries"]
-                for subject in ("card 1", "till 1")
-            },
-            "files": {
-                str(file.relative_to(self._folder)): file.read_text().split("\n")
-                for file in sorted(self._folder.glob("shop/**/*.py"))
-            },
+            "histories": _histories(shop, "card 1", "till 1"),
+            "files": shop.files(),
             "messages": [],
         }
 
@@ -308,6 +306,114 @@ class ProjectScene:
         wait_for(lambda: self._system.count(table, condition), f"{condition} in {table}")
         for role in roles:
             self._system.stop(role)
+
+
+class ServiceScene:
+    """A service leaves commands of each ending, unread transfers, and unsent publications."""
+
+    def __init__(self, system: System, shop: Shop, bank: Bank) -> None:
+        self._system, self._shop, self._bank = system, shop, bank
+
+    def play(self) -> Recording:
+        system, shop, bank = self._system, self._shop, self._bank
+        for command in ("migrate", "declare"):
+            shop.call(command)
+        bank.make_tables()
+        shop.start("consume", HAS_BUGS="yes", RETRY_DELAYS="3600")
+        settled = bank.book(1, 1)
+        self._wait_for(1, "bookings")
+        self._leave_dead_publications()
+        bank.transfer(1, 8)
+        bank.transfer(1, 16)
+        self._wait_for(5, "bookings")
+        bank.book(1, -1)
+        self._wait_for(1, "inbox", "status = 'rejected'")
+        bank.transfer(1, UNTRANSLATABLE_CENTS)
+        self._wait_for(4, "dead_letters")
+        self._leave_waiting_commands()
+        system.stop("consume")
+        for wallet_id, cents in ((1, 32), (2, 52), (1, 64)):
+            bank.transfer(wallet_id, cents)
+        bank.book(4, 7)
+        known = {
+            "bank": bank.name,
+            "settled": vars(settled),
+            "booked": bank.bookings(),
+            # The replayed transfer comes last.
+            "expected": {
+                "1": [1, 2, 4, 8, 16, 32, 64, UNTRANSLATABLE_CENTS],
+                "2": [FAILING_CENTS, 26, 39, 52],
+                "3": [5],
+                "4": [7],
+            },
+            "shown": _shown(shop.call),
+            "waiting": json.loads(shop.call("waiting", "list", "--json")),
+            "histories": _histories(shop, "wallet 1", "wallet 2"),
+            "files": shop.files(),
+            "messages": _take(system, bank.queue) + _take(system, system.queue),
+        }
+        dump = _dump(system)
+        return Recording(known | self._send_publications(), dump)
+
+    def _leave_dead_publications(self) -> None:
+        """Leave two that no queue has taken, and one that was set aside."""
+        system, shop, bank = self._system, self._shop, self._bank
+        bank.bind("ledger")
+        bank.transfer(1, 2)
+        shop.start("relay")
+        self._wait_for(2, "dead_letters")
+        self._wait_for(0, PUBLICATIONS)
+        system.stop("relay")
+        bank.take_publications()
+        bank.book(1, 4)
+        self._wait_for(3, "bookings")
+        shop.call("set-aside", f"{bank.name}.ledger", "--yes")
+
+    def _leave_waiting_commands(self) -> None:
+        """Leave a failed attempt, a command and a transfer behind it, and one with a date."""
+        bank = self._bank
+        bank.book(2, FAILING_CENTS)
+        bank.book(2, 26)
+        bank.book(3, 5, headers={"x-delay": 3_600_000})
+        self._wait_for(3, "retries")
+        bank.transfer(2, 39)
+        self._wait_for(4, "retries")
+
+    def _send_publications(self) -> dict[str, object]:
+        """Return what the release itself makes of the stored publications, after the dump."""
+        shop, bank = self._shop, self._bank
+        bank.bind("archive")
+        shop.start("relay")
+        self._wait_for(0, PUBLICATIONS)
+        unsent = bank.take_publications()
+        shop.call("dead", "replay", "--all", "--kind", "unsendable", "--yes")
+        self._wait_for(0, PUBLICATIONS)
+        return {"unsent": unsent, "replayed": bank.take_publications()}
+
+    def _wait_for(self, count: int, table: str, condition: str = "true") -> None:
+        wait_for(lambda: self._system.count(table, condition) == count, f"{count} in {table}", 60)
+
+
+def _shown(call: Callable[..., str]) -> dict[str, list[dict[str, object]]]:
+    """Return what the release shows of its tables, but for what changes with the hour."""
+    shown = {words: json.loads(call(*words.split(), "--json")) for words in SHOWN}
+    for group in shown["dead groups"]:
+        del group["trend"]
+    return shown
+
+
+def _histories(shop: Shop, *subjects: str) -> dict[str, object]:
+    return {
+        subject: json.loads(shop.call("history", *subject.split(), "--json"))["entries"]
+        for subject in subjects
+    }
+
+
+def _take(system: System, queue: str) -> list[dict[str, object]]:
+    with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
+        taken = [*iter(lambda: connection_get(connection, queue), None)]
+    assert taken, f"nothing was in {queue}"
+    return taken
 
 
 def connection_get(connection: pika.BlockingConnection, queue: str) -> dict[str, object] | None:
@@ -329,7 +435,13 @@ def main(commit: str) -> None:
         topology = json.dumps(dict.fromkeys("34", declared(definitions)), indent=1)
         files = {"topology.json": topology.replace(file.name, NAME)}
         file.close()
-        scenes = {PROJECT: _play_project, "": _play_commands, STORED_WORK: _play_stored_work}
+        scenes = {
+            SERVICE: _play_service,
+            VALUES: _play_values,
+            PROJECT: _play_project,
+            "": _play_commands,
+            STORED_WORK: _play_stored_work,
+        }
         with closing(PostgreSQLServer(server)) as own:
             for suffix, play in scenes.items():
                 system = System(amqp_url, f"sqlite:///{folder}/scene{suffix}.db", folder, **ours)
@@ -355,51 +467,89 @@ def declared(definitions: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any
     return [{**declaration, "durable": True} for declaration in exchanges + queues]
 
 
-def _play_commands(system: System, root: Path) -> dict[str, object]:
+def _play_commands(system: System, root: Path) -> Recording:
     scene = Scene(system, root)
     messages = scene.play()
-    return {
+    known = {
         "entity": scene.entity,
         "removed": scene.removed,
         "settled": vars(scene.settled),
         "failed": scene.failed.command_id,
         "expected": scene.expected,
-        "shown": scene.shown(),
+        "shown": _shown(lambda *words: system.call(*words, root=root)),
         "messages": messages,
     }
+    return Recording(known, _dump(system))
 
 
-def _play_stored_work(system: System, root: Path) -> dict[str, object]:
-    copy_component_into(root)
+def _play_stored_work(system: System, root: Path) -> Recording:
     with closing(Workload(system)) as workload:
-        return StoredWorkScene(system, root, workload).play()
+        return Recording(StoredWorkScene(system, root, workload).play(), _dump(system))
 
 
-def _play_project(system: System, root: Path) -> dict[str, object]:
+def _play_project(system: System, root: Path) -> Recording:
+    shop = _begin_project(system, root, "shop_component.py")
+    shutil.copy(
+        Path(__file__).with_name("shop_application.py"), shop.folder / "shop/application.py"
+    )
+    return Recording(ProjectScene(system, shop).play(), _dump(system))
+
+
+def _play_values(system: System, root: Path) -> Recording:
+    shop = _begin_project(system, root, "order_component.py")
+    shop.call("new", "migration", "orders")
+    for command in ("migrate", "declare"):
+        shop.call(command)
+    plain, revised = str(uuid4()), str(uuid4())
+    revision = orders.command("Revise", revised, **orders.STATE)
+    shop.apply(orders.command("Create", plain), orders.command("Create", revised), revision)
+    known = {
+        "revision": vars(revision),
+        "states": {id_: json.loads(shop.call("show", "order", id_)) for id_ in (plain, revised)},
+        "files": shop.files("shop/persistence/migrations/*.py"),
+        "messages": [],
+    }
+    return Recording(known, _dump(system))
+
+
+def _play_service(system: System, root: Path) -> Recording:
+    with closing(Bank(system)) as bank:
+        shop = _begin_project(system, root, "wallet_component.py", BANK=bank.name)
+        return ServiceScene(system, shop, bank).play()
+
+
+def _begin_project(system: System, root: Path, component: str, **settings: str) -> Shop:
+    """Let the release make a project, whose `component.py` is this file."""
     parent = system.folder / system.name
     parent.mkdir()
     words = "init", "shop", "--component", "https://git.test/ddd"
     system.call(*words, root=parent, PYTHONPATH=str(root))
-    for name in ("component.py", "application.py"):
-        shutil.copy(Path(__file__).with_name(f"shop_{name}"), parent / "shop" / "shop" / name)
+    shutil.copy(Path(__file__).with_name(component), parent / "shop/shop/component.py")
     system.module = "shop"
-    return ProjectScene(system, root, parent / "shop").play()
+    return Shop(system, parent / "shop", root, **settings)
 
 
 def _record(
-    stem: str, play: Callable[[System, Path], dict[str, object]], system: System, root: Path
+    stem: str, play: Callable[[System, Path], Recording], system: System, root: Path
 ) -> dict[str, str]:
     """Play one scene on one kind of database, and return its two files."""
     with closing(system):
-        known = play(system, root)
+        known, dump = play(system, root)
         content = {"recorded_at": datetime.now(UTC).isoformat(timespec="seconds"), **known}
-        files = {f"{stem}.json": json.dumps(content, indent=1), f"{stem}.sql": _dump(system)}
-    return {name: _anywhere(text, root).replace(system.name, NAME) for name, text in files.items()}
+        files = {f"{stem}.json": json.dumps(content, indent=1), f"{stem}.sql": dump}
+    return {
+        name: _anywhere(text, system, root).replace(system.name, NAME)
+        for name, text in files.items()
+    }
 
 
-def _anywhere(text: str, root: Path) -> str:
+def _anywhere(text: str, system: System, root: Path) -> str:
     """Return it without the paths of this machine, which are in tracebacks."""
-    return text.replace(f"{root}/", "").replace(sys.prefix, "/usr").replace(sys.base_prefix, "/usr")
+    for folder in (root, system.folder / system.name / "shop"):
+        text = text.replace(f"{folder}/", "")
+    text = text.replace(sys.prefix, "/usr").replace(sys.base_prefix, "/usr")
+    assert str(system.folder) not in text
+    return text
 
 
 def _dump(system: System) -> str:

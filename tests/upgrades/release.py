@@ -1,12 +1,16 @@
 """An earlier release: its code, out of the repository's history, and what it left behind, as files.
 
-Each has a folder: `topology.json` holds what it declares, and for each kind of database there is a
-dump (`.sql`), and what it knew of its commands, with the messages in its queues and what it showed
-people of its tables (`.json`). A release that has tasks has a second pair, `-stored-work`, with
-unfinished deadlines, tasks, runs of schedules and foreign events. From 0.6 on, that pair also has
-a pause, a give-up task, histories and shard keys. From 0.7 on, a third pair, `-project`, has the
-files and the database of a project, with incoming commands and a private aggregate. From 0.8 on,
-that project has durations, free JSON, an `AsyncTaskHandler` and a harmless trigger.
+Each has a folder. `topology.json` holds what it declares. For each scene and kind of database there
+is a dump (`.sql`), and what the release knew and showed of it, with the messages in its queues
+(`.json`). A release has the scenes that its features allow:
+
+| The names end in | The scene |
+|---|---|
+| nothing | Commands with each ending, unsent events, and what people did with dead letters |
+| `-stored-work` | Unfinished deadlines, tasks, runs of schedules and foreign events |
+| `-project` | A project's files, incoming commands and a private aggregate |
+| `-values` | A project's migrations, and rows with decimals and value objects |
+| `-service` | A project's files, an application service, a foreign queue and publications |
 """
 
 import base64
@@ -28,8 +32,11 @@ from tests.support.system import ROOT, System
 
 FOLDER = Path(__file__).parent / "releases"
 NAME = "t0123456789"  # stands for the component's name in the files
-STORED_WORK = "-stored-work"  # follows the kind of database in the names of files
-PROJECT = "-project"  # likewise
+# These follow the kind of database in the names of files.
+STORED_WORK = "-stored-work"
+PROJECT = "-project"
+VALUES = "-values"
+SERVICE = "-service"
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 Tasks, runs and foreign events all end as scans of deliveries. No handler guards against a repeat,
 so that a repeat shows as an event.
 
-Tests copy this file into an earlier release, so it imports only what that release has.
+The previous release runs its own copy of this file beside this one.
 """
 
 import os
@@ -11,12 +11,11 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from pathlib import Path
 
-import worker
 from domain import Command, DomainError, handles
 from tests.sample import with_follow_ups, with_subscriptions, with_tasks
 from tests.sample.with_subscriptions import RecordScan, Scanned
 from tests.sample.with_tasks import Charge
-from worker import Schedule, Subscription, TaskHandler
+from worker import Schedule, Subscription, TaskHandler, on_give_up
 from worker.testing import wait_for
 
 TASK_PLACES = ("depot", "van", "van")  # Two results of each task are equal.
@@ -56,11 +55,9 @@ class Payments(TaskHandler):
             for place in TASK_PLACES
         ]
 
-    if hasattr(worker, "on_give_up"):  # Release 0.5 lacks it.
-
-        @worker.on_give_up(Charge)
-        def review(self, task: Charge, reason: str) -> RecordScan:
-            return RecordScan(delivery_id=task.booking_id, place=GIVE_UP_PLACE)
+    @on_give_up(Charge)
+    def review(self, task: Charge, reason: str) -> RecordScan:
+        return RecordScan(delivery_id=task.booking_id, place=GIVE_UP_PLACE)
 
 
 def charge_fees(at: datetime) -> list[Command]:

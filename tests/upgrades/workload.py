@@ -1,10 +1,8 @@
 """Gives work to a component that runs `stored_work`, and checks that all of it took effect once."""
 
 import json
-import shutil
 from collections import Counter
 from collections.abc import Iterable
-from pathlib import Path
 from typing import Any
 from uuid import uuid4
 
@@ -12,7 +10,6 @@ import pika
 from sqlalchemy import NullPool, create_engine
 
 from tests.support.foreign import ReceivedMessage, SentCommand, parameters_without_heartbeat
-from tests.support.project import ROOT
 from tests.support.system import System
 from tests.upgrades import stored_work
 from tests.upgrades.stored_work import GIVE_UP_PLACE, RUN_AMOUNTS, RUN_PLACE, TASK_PLACES
@@ -27,13 +24,6 @@ TABLE_BY_EVENT = {
     "timer.Rung": "timers",
     "delivery.Moved": "deliveries",
 }
-
-
-def copy_component_into(root: Path) -> None:
-    """Let the release in this folder run `stored_work`."""
-    shutil.copy(stored_work.__file__, root / "tests" / "upgrades")
-    for sample in (ROOT / "tests" / "sample").glob("with_*.py"):
-        shutil.copy(sample, root / "tests" / "sample")
 
 
 class Workload:
