@@ -1,0 +1,940 @@
+--
+-- PostgreSQL database dump
+--
+
+
+-- Dumped from database version 15.18 (Debian 15.18-0+deb12u1)
+-- Dumped by pg_dump version 15.18 (Debian 15.18-0+deb12u1)
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+
+--
+-- Name: audit_days(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_days() RETURNS double precision
+    LANGUAGE sql IMMUTABLE
+    AS $$SELECT NULL::float$$;
+
+
+--
+-- Name: audit_ended(text, bigint, timestamp with time zone, bigint); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_ended(own text, since bigint, border timestamp with time zone, most bigint) RETURNS SETOF bigint
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$
+    DECLARE
+        old bigint[];
+    BEGIN
+        -- The argument has the exact type, so that no overloaded function is a better match.
+        IF NOT public.audit_is_ours('public.audit'::regclass::oid) THEN
+            IF public.audit_days() IS NULL THEN
+                RAISE EXCEPTION 'migrate was run without AUDIT_RETENTION_DAYS';
+            END IF;
+            border := least(border, now() - make_interval(secs => public.audit_days() * 86400));
+        END IF;
+        SELECT array_agg(id) INTO old FROM (
+            SELECT id, at FROM public.audit WHERE component = own AND id > since ORDER BY id LIMIT most
+        ) AS first WHERE at < border;
+        UPDATE public.audit SET action = '[forgotten]' WHERE id = ANY (old);
+        RETURN QUERY DELETE FROM public.audit WHERE id = ANY (old) RETURNING id;
+    END $$;
+
+
+--
+-- Name: audit_is_append_only(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_is_append_only() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$ BEGIN
+        IF TG_OP = 'DELETE' THEN
+            IF OLD.action = '[forgotten]' THEN RETURN OLD; END IF;
+        ELSIF TG_OP = 'UPDATE' THEN
+            IF (NEW.id, NEW.component, NEW.at) = (OLD.id, OLD.component, OLD.at)
+                AND NEW.action IN (OLD.action, '[forgotten]')
+                AND NEW.actor IN (OLD.actor, '[forgotten]')
+                AND (NEW.parameters::text = OLD.parameters::text
+                    OR strpos(NEW.parameters::text, '[forgotten]') > 0)
+            THEN RETURN NEW; END IF;
+        END IF;
+        RAISE EXCEPTION 'the table audit is append-only';
+    END $$;
+
+
+--
+-- Name: audit_is_logged(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_is_logged() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$ BEGIN
+        IF NOT public.audit_is_ours(TG_RELID) THEN
+            NEW.at := clock_timestamp();
+            NEW.id := nextval(pg_get_serial_sequence(TG_RELID::regclass::text, 'id'));
+        END IF;
+        RAISE LOG 'audit of %: % (%): % %',
+            NEW.component, NEW.actor, NEW.os_user, NEW.action, NEW.parameters;
+        RETURN NEW;
+    END $$;
+
+
+--
+-- Name: audit_is_ours(oid); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_is_ours(audit oid) RETURNS boolean
+    LANGUAGE sql STABLE
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $_$
+        SELECT pg_has_role(session_user, relowner, 'MEMBER')
+        FROM pg_class WHERE oid = $1
+    $_$;
+
+
+--
+-- Name: audit_masked(bigint, json); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.audit_masked(entry bigint, masked json) RETURNS void
+    LANGUAGE plpgsql SECURITY DEFINER
+    SET search_path TO 'pg_catalog', 'pg_temp'
+    AS $$ BEGIN
+        UPDATE public.audit SET parameters = masked WHERE id = entry;
+        INSERT INTO public.audit (component, at, actor, action, parameters)
+        SELECT component, clock_timestamp(), session_user, 'mask', json_build_object('entry', id)
+        FROM public.audit WHERE id = entry;
+    END $$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+
+--
+-- Name: alembic_version; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.alembic_version (
+    version_num character varying(32) NOT NULL
+);
+
+
+--
+-- Name: alembic_version_shop; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.alembic_version_shop (
+    version_num character varying(32) NOT NULL
+);
+
+
+--
+-- Name: audit; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.audit (
+    id bigint NOT NULL,
+    component text NOT NULL,
+    at timestamp with time zone NOT NULL,
+    actor text NOT NULL,
+    action text NOT NULL,
+    parameters json NOT NULL,
+    os_user text
+);
+
+
+--
+-- Name: audit_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE public.audit_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: audit_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE public.audit_id_seq OWNED BY public.audit.id;
+
+
+--
+-- Name: dead_letter_groups; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.dead_letter_groups (
+    component text NOT NULL,
+    fingerprint text NOT NULL,
+    note text,
+    owner text,
+    on_hold boolean DEFAULT false NOT NULL,
+    held_until timestamp with time zone,
+    held_count integer
+);
+
+
+--
+-- Name: dead_letters; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.dead_letters (
+    id bigint NOT NULL,
+    component text NOT NULL,
+    kind text NOT NULL,
+    reason text NOT NULL,
+    command_id uuid,
+    type text,
+    errors json NOT NULL,
+    traceback text,
+    attempts json NOT NULL,
+    body bytea NOT NULL,
+    body_bytes integer NOT NULL,
+    properties json NOT NULL,
+    died_at timestamp with time zone NOT NULL,
+    fingerprint text
+);
+
+
+--
+-- Name: dead_letters_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE public.dead_letters_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: dead_letters_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE public.dead_letters_id_seq OWNED BY public.dead_letters.id;
+
+
+--
+-- Name: entities; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.entities (
+    id uuid NOT NULL,
+    value text,
+    version integer NOT NULL,
+    CONSTRAINT ck_entities_version_is_positive CHECK ((version > 0))
+);
+
+
+--
+-- Name: inbox; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.inbox (
+    component text NOT NULL,
+    command_id uuid NOT NULL,
+    digest text NOT NULL,
+    status text NOT NULL,
+    attempt integer NOT NULL,
+    outcome json,
+    recorded_at timestamp with time zone NOT NULL,
+    CONSTRAINT ck_inbox_status CHECK ((status = ANY (ARRAY['applied'::text, 'rejected'::text, 'failed'::text, 'retrying'::text])))
+);
+ALTER TABLE ONLY public.inbox ALTER COLUMN outcome SET STORAGE EXTERNAL;
+
+
+--
+-- Name: operation_commands; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.operation_commands (
+    operation_id bigint NOT NULL,
+    command_id uuid NOT NULL,
+    fingerprint text NOT NULL
+);
+
+
+--
+-- Name: operations; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.operations (
+    id bigint NOT NULL,
+    component text NOT NULL,
+    actor text NOT NULL,
+    selection json NOT NULL,
+    began_at timestamp with time zone NOT NULL,
+    seen_at timestamp with time zone NOT NULL,
+    state text NOT NULL,
+    reason text,
+    asked integer DEFAULT 0 NOT NULL,
+    sent integer DEFAULT 0 NOT NULL,
+    applied integer DEFAULT 0 NOT NULL,
+    rejected integer DEFAULT 0 NOT NULL,
+    failed_again integer DEFAULT 0 NOT NULL,
+    skipped integer DEFAULT 0 NOT NULL,
+    cancelled integer DEFAULT 0 NOT NULL,
+    snapshot json
+);
+
+
+--
+-- Name: operations_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE public.operations_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: operations_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE public.operations_id_seq OWNED BY public.operations.id;
+
+
+--
+-- Name: orders; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.orders (
+    id uuid NOT NULL,
+    value text,
+    version integer NOT NULL,
+    total numeric(18,2) DEFAULT 0.00 NOT NULL,
+    status text DEFAULT 'open'::text NOT NULL,
+    address text,
+    lines text DEFAULT '[]'::text NOT NULL,
+    paid_at timestamp with time zone,
+    CONSTRAINT ck_orders_version_is_positive CHECK ((version > 0))
+);
+
+
+--
+-- Name: outbox; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.outbox (
+    id bigint NOT NULL,
+    component text NOT NULL,
+    reply_to text,
+    aggregate_id uuid,
+    type text NOT NULL,
+    body text NOT NULL,
+    message_id text NOT NULL,
+    correlation_id text NOT NULL,
+    "timestamp" bigint NOT NULL,
+    headers json NOT NULL
+)
+WITH (autovacuum_vacuum_scale_factor='0', autovacuum_vacuum_threshold='5000', autovacuum_vacuum_cost_delay='0');
+ALTER TABLE ONLY public.outbox ALTER COLUMN body SET STORAGE EXTERNAL;
+
+
+--
+-- Name: outbox_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE public.outbox_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: outbox_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE public.outbox_id_seq OWNED BY public.outbox.id;
+
+
+--
+-- Name: processes; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.processes (
+    id uuid NOT NULL,
+    component text NOT NULL,
+    role text NOT NULL,
+    name text NOT NULL,
+    host text NOT NULL,
+    pid integer NOT NULL,
+    release text NOT NULL,
+    began_at timestamp with time zone NOT NULL,
+    seen_at timestamp with time zone NOT NULL,
+    is_active boolean NOT NULL,
+    held integer NOT NULL,
+    busy double precision NOT NULL,
+    waiting double precision NOT NULL,
+    spans json NOT NULL,
+    command uuid,
+    has_stopped boolean NOT NULL,
+    hung_command uuid,
+    uses_token boolean,
+    token text,
+    project_release text,
+    subscriptions json,
+    command_type text,
+    aggregate_type text,
+    aggregate_id text,
+    hung_stack text
+);
+
+
+--
+-- Name: removed; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.removed (
+    component text NOT NULL,
+    aggregate_type text NOT NULL,
+    aggregate_id uuid NOT NULL,
+    version integer NOT NULL,
+    integer_id bigint,
+    text_id text COLLATE pg_catalog."C"
+);
+
+
+--
+-- Name: retries; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.retries (
+    id bigint NOT NULL,
+    component text NOT NULL,
+    due_at timestamp with time zone NOT NULL,
+    body bytea NOT NULL,
+    properties json NOT NULL,
+    command_id uuid,
+    attempt integer,
+    sends integer DEFAULT 0 NOT NULL,
+    error text,
+    reason text,
+    line uuid,
+    place bigint,
+    starts integer DEFAULT 0 NOT NULL,
+    askers json,
+    joins uuid,
+    task_type text,
+    task_due_at timestamp with time zone,
+    task_lease uuid,
+    task_began_at timestamp with time zone
+);
+
+
+--
+-- Name: retries_id_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+CREATE SEQUENCE public.retries_id_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1;
+
+
+--
+-- Name: retries_id_seq; Type: SEQUENCE OWNED BY; Schema: public; Owner: -
+--
+
+ALTER SEQUENCE public.retries_id_seq OWNED BY public.retries.id;
+
+
+--
+-- Name: senders; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.senders (
+    component text NOT NULL,
+    type text NOT NULL,
+    version integer NOT NULL,
+    sender text NOT NULL,
+    first_seen timestamp with time zone NOT NULL,
+    last_seen timestamp with time zone NOT NULL,
+    commands bigint NOT NULL
+);
+
+
+--
+-- Name: audit id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.audit ALTER COLUMN id SET DEFAULT nextval('public.audit_id_seq'::regclass);
+
+
+--
+-- Name: dead_letters id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.dead_letters ALTER COLUMN id SET DEFAULT nextval('public.dead_letters_id_seq'::regclass);
+
+
+--
+-- Name: operations id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.operations ALTER COLUMN id SET DEFAULT nextval('public.operations_id_seq'::regclass);
+
+
+--
+-- Name: outbox id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outbox ALTER COLUMN id SET DEFAULT nextval('public.outbox_id_seq'::regclass);
+
+
+--
+-- Name: retries id; Type: DEFAULT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.retries ALTER COLUMN id SET DEFAULT nextval('public.retries_id_seq'::regclass);
+
+
+--
+-- Data for Name: alembic_version; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.alembic_version VALUES ('c022');
+
+
+--
+-- Data for Name: alembic_version_shop; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.alembic_version_shop VALUES ('0002_orders_have_more_fields');
+
+
+--
+-- Data for Name: audit; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.audit VALUES (1, 't0123456789', '2027-01-05 16:44:49.247573+00', 'root', 'migrate', '{"from": [], "to": ["0001_order", "c022"]}', 'root');
+INSERT INTO public.audit VALUES (3, 't0123456789', '2027-01-05 16:44:50.563751+00', 'root', 'declare', '{}', 'root');
+INSERT INTO public.audit VALUES (4, 't0123456789', '2027-01-05 16:44:59.138183+00', 'root', 'migrate', '{"from": ["0001_order", "c022"], "to": ["0002_orders_have_more_fields", "c022"]}', 'root');
+INSERT INTO public.audit VALUES (6, 't0123456789', '2027-01-05 16:45:05.67624+00', 'root', 'read', '{"page": "show", "aggregate": "c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7", "aggregate_type": "order"}', 'root');
+INSERT INTO public.audit VALUES (8, 't0123456789', '2027-01-05 16:45:07.635028+00', 'root', 'read', '{"page": "show", "aggregate": "7513304d-7ed8-4076-b03d-a42fa1eb52c7", "aggregate_type": "order"}', 'root');
+
+
+--
+-- Data for Name: dead_letter_groups; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: dead_letters; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: entities; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: inbox; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.inbox VALUES ('t0123456789', '497f8b4d-0e51-41c3-a0e5-e715dc3b619d', '6384e8c762e136916d717555fd5f49e8ccabe5a0dbc0bfbad1a78d8075bbb177', 'applied', 1, '{"type":"order.Updated","body":"{\"event_id\":\"66d852bf-18f4-4ba9-989f-468e2d04e773\",\"command_id\":\"497f8b4d-0e51-41c3-a0e5-e715dc3b619d\",\"timestamp\":\"2027-01-05T16:44:55.306890+00:00\",\"order_id\":\"c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7\",\"value\":\"older\"}","message_id":"66d852bf-18f4-4ba9-989f-468e2d04e773","correlation_id":"497f8b4d-0e51-41c3-a0e5-e715dc3b619d","timestamp":1799167495,"headers":{"causation-id":"497f8b4d-0e51-41c3-a0e5-e715dc3b619d","schema-version":1,"aggregate-type":"order","aggregate-id":"c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7","aggregate-version":2,"new-version":2}}', '2027-01-05 16:44:55.311816+00');
+INSERT INTO public.inbox VALUES ('t0123456789', 'f58be372-9210-4b1b-a946-ca41fd5e702c', '5b54532db4ec0f1a893567015f9b1d94fbc5daeebae760174670e34c7f4f6f2e', 'applied', 1, '{"type":"order.Created","body":"{\"event_id\":\"17a56797-f439-401f-b367-893cfb3ddf82\",\"command_id\":\"f58be372-9210-4b1b-a946-ca41fd5e702c\",\"timestamp\":\"2027-01-05T16:44:55.306597+00:00\",\"order_id\":\"c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7\"}","message_id":"17a56797-f439-401f-b367-893cfb3ddf82","correlation_id":"f58be372-9210-4b1b-a946-ca41fd5e702c","timestamp":1799167495,"headers":{"causation-id":"f58be372-9210-4b1b-a946-ca41fd5e702c","schema-version":1,"aggregate-type":"order","aggregate-id":"c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7","aggregate-version":1,"new-version":1}}', '2027-01-05 16:44:55.311816+00');
+INSERT INTO public.inbox VALUES ('t0123456789', 'b8aac272-9f20-41c0-b2c0-55287efaf2b6', '88207f4ff7132bf7339356cec2773944da9d5c0dd76906077549518063af0f27', 'applied', 1, '{"type":"order.Created","body":"{\"event_id\":\"3e58f83c-6c3a-4d3f-a57a-2fc908953d62\",\"command_id\":\"b8aac272-9f20-41c0-b2c0-55287efaf2b6\",\"timestamp\":\"2027-01-05T16:45:02.742739+00:00\",\"order_id\":\"7513304d-7ed8-4076-b03d-a42fa1eb52c7\"}","message_id":"3e58f83c-6c3a-4d3f-a57a-2fc908953d62","correlation_id":"b8aac272-9f20-41c0-b2c0-55287efaf2b6","timestamp":1799167502,"headers":{"causation-id":"b8aac272-9f20-41c0-b2c0-55287efaf2b6","schema-version":1,"aggregate-type":"order","aggregate-id":"7513304d-7ed8-4076-b03d-a42fa1eb52c7","aggregate-version":1,"new-version":1}}', '2027-01-05 16:45:02.755826+00');
+INSERT INTO public.inbox VALUES ('t0123456789', 'f3aab1b7-87a3-4fe3-9da6-09a2c6e2c855', '04a055c37f60574df599db06b341a9962b2adc4b0a154e53c9157f792463a686', 'applied', 1, '{"type":"order.Revised","body":"{\"event_id\":\"fc838617-983b-4914-a03a-ecca9d3361f5\",\"command_id\":\"f3aab1b7-87a3-4fe3-9da6-09a2c6e2c855\",\"timestamp\":\"2027-01-05T16:45:02.743404+00:00\",\"order_id\":\"7513304d-7ed8-4076-b03d-a42fa1eb52c7\",\"total\":\"9007199254740993.10\",\"status\":\"paid\",\"address\":{\"city\":\"Žilina\",\"zip\":\"010 01\"},\"lines\":[{\"product\":\"tea\",\"price\":\"9007199254740993.60\"},{\"product\":\"coupon\",\"price\":\"-0.50\"}],\"paid_at\":\"2026-01-31T12:00:00.000001+00:00\"}","message_id":"fc838617-983b-4914-a03a-ecca9d3361f5","correlation_id":"f3aab1b7-87a3-4fe3-9da6-09a2c6e2c855","timestamp":1799167502,"headers":{"causation-id":"f3aab1b7-87a3-4fe3-9da6-09a2c6e2c855","schema-version":1,"aggregate-type":"order","aggregate-id":"7513304d-7ed8-4076-b03d-a42fa1eb52c7","aggregate-version":2,"new-version":2}}', '2027-01-05 16:45:02.755826+00');
+
+
+--
+-- Data for Name: operation_commands; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: operations; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: orders; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.orders VALUES ('c2fa1efe-9377-4885-a2ec-6bfccb5dc9e7', 'older', 2, 0.00, 'open', NULL, '[]', NULL);
+INSERT INTO public.orders VALUES ('7513304d-7ed8-4076-b03d-a42fa1eb52c7', NULL, 2, 9007199254740993.10, 'paid', '{"city":"Žilina","zip":"010 01"}', '[{"product":"tea","price":"9007199254740993.60"},{"product":"coupon","price":"-0.50"}]', '2026-01-31 12:00:00.000001+00');
+
+
+--
+-- Data for Name: outbox; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: processes; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.processes VALUES ('4b46b7ea-f610-4279-b813-7b6a7a50d0e5', 't0123456789', 'relay', 'relay', 'vm', 14001, '0.9.0+g80ea029d5', '2027-01-05 16:44:54.883471+00', '2027-01-05 16:44:55.750137+00', false, 0, 0, 0, '[]', NULL, true, NULL, false, NULL, 'shop unknown', NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.processes VALUES ('57b92d1a-caaa-4b8d-9cec-c0b218c909e0', 't0123456789', 'consumer', 'consumer', 'vm', 14000, '0.9.0+g80ea029d5', '2027-01-05 16:44:54.794517+00', '2027-01-05 16:44:55.554811+00', false, 0, 0, 0, '[]', NULL, true, NULL, true, NULL, 'shop unknown', NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.processes VALUES ('654a0211-389d-4bc5-ac08-4900ad38ab57', 't0123456789', 'consumer', 'consumer', 'vm', 14158, '0.9.0+g80ea029d5', '2027-01-05 16:45:02.459134+00', '2027-01-05 16:45:03.219001+00', false, 0, 0, 0, '[]', NULL, true, NULL, true, 't0123456789.commands.lock1', 'shop unknown', NULL, NULL, NULL, NULL, NULL);
+INSERT INTO public.processes VALUES ('c1e08f84-fe25-4ea4-afe3-ad5adab93919', 't0123456789', 'relay', 'relay', 'vm', 14159, '0.9.0+g80ea029d5', '2027-01-05 16:45:02.467604+00', '2027-01-05 16:45:03.709011+00', false, 0, 0, 0, '[]', NULL, true, NULL, false, NULL, 'shop unknown', NULL, NULL, NULL, NULL, NULL);
+
+
+--
+-- Data for Name: removed; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: retries; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+
+
+--
+-- Data for Name: senders; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+INSERT INTO public.senders VALUES ('t0123456789', 'order.UpdateValue', 1, '(says no name)', '2027-01-05 16:44:55.530871+00', '2027-01-05 16:44:55.530871+00', 1);
+INSERT INTO public.senders VALUES ('t0123456789', 'order.Create', 1, '(says no name)', '2027-01-05 16:44:55.530871+00', '2027-01-05 16:45:03.204247+00', 2);
+INSERT INTO public.senders VALUES ('t0123456789', 'order.Revise', 1, '(says no name)', '2027-01-05 16:45:03.204247+00', '2027-01-05 16:45:03.204247+00', 1);
+
+
+--
+-- Name: audit_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.audit_id_seq', 8, true);
+
+
+--
+-- Name: dead_letters_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.dead_letters_id_seq', 1, false);
+
+
+--
+-- Name: operations_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.operations_id_seq', 1, false);
+
+
+--
+-- Name: outbox_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.outbox_id_seq', 8, true);
+
+
+--
+-- Name: retries_id_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.retries_id_seq', 1, false);
+
+
+--
+-- Name: alembic_version alembic_version_pkc; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.alembic_version
+    ADD CONSTRAINT alembic_version_pkc PRIMARY KEY (version_num);
+
+
+--
+-- Name: alembic_version_shop alembic_version_shop_pkc; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.alembic_version_shop
+    ADD CONSTRAINT alembic_version_shop_pkc PRIMARY KEY (version_num);
+
+
+--
+-- Name: audit pk_audit; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.audit
+    ADD CONSTRAINT pk_audit PRIMARY KEY (id);
+
+
+--
+-- Name: dead_letter_groups pk_dead_letter_groups; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.dead_letter_groups
+    ADD CONSTRAINT pk_dead_letter_groups PRIMARY KEY (component, fingerprint);
+
+
+--
+-- Name: dead_letters pk_dead_letters; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.dead_letters
+    ADD CONSTRAINT pk_dead_letters PRIMARY KEY (id);
+
+
+--
+-- Name: entities pk_entities; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.entities
+    ADD CONSTRAINT pk_entities PRIMARY KEY (id);
+
+
+--
+-- Name: inbox pk_inbox; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.inbox
+    ADD CONSTRAINT pk_inbox PRIMARY KEY (component, command_id);
+
+
+--
+-- Name: operation_commands pk_operation_commands; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.operation_commands
+    ADD CONSTRAINT pk_operation_commands PRIMARY KEY (operation_id, command_id);
+
+
+--
+-- Name: operations pk_operations; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.operations
+    ADD CONSTRAINT pk_operations PRIMARY KEY (id);
+
+
+--
+-- Name: orders pk_orders; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.orders
+    ADD CONSTRAINT pk_orders PRIMARY KEY (id);
+
+
+--
+-- Name: outbox pk_outbox; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.outbox
+    ADD CONSTRAINT pk_outbox PRIMARY KEY (id);
+
+
+--
+-- Name: processes pk_processes; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.processes
+    ADD CONSTRAINT pk_processes PRIMARY KEY (id);
+
+
+--
+-- Name: removed pk_removed; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.removed
+    ADD CONSTRAINT pk_removed PRIMARY KEY (component, aggregate_type, aggregate_id);
+
+
+--
+-- Name: retries pk_retries; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.retries
+    ADD CONSTRAINT pk_retries PRIMARY KEY (id);
+
+
+--
+-- Name: senders pk_senders; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.senders
+    ADD CONSTRAINT pk_senders PRIMARY KEY (component, type, version, sender);
+
+
+--
+-- Name: ix_audit_component_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_audit_component_id ON public.audit USING btree (component, id);
+
+
+--
+-- Name: ix_dead_letters_command_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_dead_letters_command_id ON public.dead_letters USING btree (command_id);
+
+
+--
+-- Name: ix_dead_letters_component_fingerprint; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_dead_letters_component_fingerprint ON public.dead_letters USING btree (component, fingerprint);
+
+
+--
+-- Name: ix_dead_letters_died_at; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_dead_letters_died_at ON public.dead_letters USING btree (died_at);
+
+
+--
+-- Name: ix_inbox_recorded_at; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_inbox_recorded_at ON public.inbox USING btree (recorded_at);
+
+
+--
+-- Name: ix_operations_component_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_operations_component_id ON public.operations USING btree (component, id);
+
+
+--
+-- Name: ix_operations_snapshots; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_operations_snapshots ON public.operations USING btree (component) WHERE (snapshot IS NOT NULL);
+
+
+--
+-- Name: ix_outbox_events; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_outbox_events ON public.outbox USING btree (component, id) WHERE (reply_to IS NULL);
+
+
+--
+-- Name: ix_outbox_replies; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_outbox_replies ON public.outbox USING btree (component, id) WHERE (reply_to IS NOT NULL);
+
+
+--
+-- Name: ix_processes_component; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_processes_component ON public.processes USING btree (component);
+
+
+--
+-- Name: ix_removed_integer_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_removed_integer_id ON public.removed USING btree (component, aggregate_type, integer_id) WHERE (integer_id IS NOT NULL);
+
+
+--
+-- Name: ix_removed_text_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_removed_text_id ON public.removed USING btree (component, aggregate_type, text_id) WHERE (text_id IS NOT NULL);
+
+
+--
+-- Name: ix_retries_component_command_id; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_component_command_id ON public.retries USING btree (component, command_id);
+
+
+--
+-- Name: ix_retries_due; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_due ON public.retries USING btree (component, due_at, id);
+
+
+--
+-- Name: ix_retries_joins_order; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_joins_order ON public.retries USING btree (joins, due_at, id) WHERE (joins IS NOT NULL);
+
+
+--
+-- Name: ix_retries_line_order; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_line_order ON public.retries USING btree (component, line, place, id) WHERE (line IS NOT NULL);
+
+
+--
+-- Name: ix_retries_sent; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_sent ON public.retries USING btree (component) WHERE (sends > 0);
+
+
+--
+-- Name: ix_retries_tasks; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_tasks ON public.retries USING btree (component, task_type, task_due_at, id) WHERE (task_type IS NOT NULL);
+
+
+--
+-- Name: ix_retries_undated; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX ix_retries_undated ON public.retries USING btree (component) WHERE (COALESCE(reason, ''::text) <> ALL (ARRAY['date'::text, 'task'::text]));
+
+
+--
+-- Name: audit audit_is_append_only; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER audit_is_append_only BEFORE DELETE OR UPDATE ON public.audit FOR EACH ROW EXECUTE FUNCTION public.audit_is_append_only();
+
+
+--
+-- Name: audit audit_is_logged; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER audit_is_logged BEFORE INSERT ON public.audit FOR EACH ROW EXECUTE FUNCTION public.audit_is_logged();
+
+
+--
+-- Name: audit audit_is_never_emptied; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER audit_is_never_emptied BEFORE TRUNCATE ON public.audit FOR EACH STATEMENT EXECUTE FUNCTION public.audit_is_append_only();
+
+
+--
+-- PostgreSQL database dump complete
+--
+
+
