@@ -346,9 +346,9 @@ class ServiceScene:
                 "3": [5],
                 "4": [7],
             },
-            "shown": _shown(shop.call),
             "waiting": json.loads(shop.call("waiting", "list", "--json")),
             "histories": _histories(shop, "wallet 1", "wallet 2"),
+            "shown": _shown(shop.call),  # Its audit has the reads above.
             "files": shop.files(),
             "messages": _take(system, bank.queue) + _take(system, system.queue),
         }
@@ -386,7 +386,7 @@ class ServiceScene:
         shop.start("relay")
         self._wait_for(0, PUBLICATIONS)
         unsent = bank.take_publications()
-        shop.call("dead", "replay", "--all", "--kind", "unsendable", "--yes")
+        shop.call("dead", "replay", "--kind", "unsendable", "--yes")
         self._wait_for(0, PUBLICATIONS)
         return {"unsent": unsent, "replayed": bank.take_publications()}
 
