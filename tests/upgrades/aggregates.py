@@ -3,5 +3,4 @@
 from tests.sample.aggregates import ORDER
 from worker.aggregates import AGGREGATES as OURS
 
-# A team may have aggregates of its own there, also one that is called `order`.
-AGGREGATES = (*(one for one in OURS if one.name == "entity"), ORDER)
+AGGREGATES = (*OURS, ORDER)

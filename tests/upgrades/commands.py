@@ -3,18 +3,9 @@
 from typing import Any
 from uuid import uuid4
 
-import pytest
-
 from tests.support.foreign import SentCommand
-from worker.aggregates import AGGREGATES
 
 TABLE = "entities"
-
-# Whoever has removed the sample records releases with an aggregate that stays, and names it here.
-where_it_is_there = pytest.mark.skipif(
-    "entity" not in {aggregate.name for aggregate in AGGREGATES},
-    reason="entity has gone, with which the releases in tests/upgrades were recorded",
-)
 
 
 def create(entity_id: str | None = None, **properties: Any) -> SentCommand:

@@ -1,11 +1,10 @@
 """Coroutines that write by a connection on `self`. `BASE` names their base class.
 
-An earlier release imports this file too.
+The previous release imports this file too.
 """
 
 import asyncio
 import os
-import threading
 
 import asyncpg
 
@@ -15,24 +14,23 @@ from tests.sample.with_tasks import AGGREGATES, Charge, Confirm
 
 __all__ = ["AGGREGATES", "TASK_HANDLERS"]
 
-BLOCKING = 0  # as an amount
-meeting = threading.Barrier(4)
+BASE = os.environ["BASE"]
 
 
-class Ledger(getattr(worker, os.environ.get("BASE", "TaskHandler"))):
+class Ledger(getattr(worker, BASE)):
     concurrency = 4
     connection = None
 
     @handles(Charge)
     async def charge(self, task):
-        if task.amount == BLOCKING:
-            meeting.wait(30)
+        if str(task.booking_id) == os.environ.get("PROVIDER_IS_DOWN_FOR"):
+            raise ConnectionError
         if self.connection is None:
             url = os.environ["DATABASE_URL"].replace("+psycopg", "")
             self.connection = await asyncpg.connect(url)
         async with self.connection.transaction():
             insert = "INSERT INTO ledger VALUES ($1, $2)"
-            await self.connection.execute(insert, task.booking_id, os.environ["RELEASE"])
+            await self.connection.execute(insert, task.booking_id, BASE)
             await asyncio.sleep(0.05)
             if task.booking_id % 5 == 0 and self.context.attempt == 1:
                 raise ConnectionError

@@ -10,14 +10,17 @@ is a dump (`.sql`), and what the release knew and showed of it, with the message
 | `-stored-work` | Unfinished deadlines, tasks, runs of schedules and foreign events |
 | `-project` | A project's files, incoming commands and a private aggregate |
 | `-values` | A project's migrations, and rows with decimals and value objects |
+| `-replays` | A task and a foreign event that the release has replayed as commands |
 | `-service` | A project's files, an application service, a foreign queue and publications |
 """
 
 import base64
+import fcntl
 import json
 import sqlite3
 import subprocess
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
@@ -26,7 +29,6 @@ from typing import Any
 
 import pika
 import psycopg
-import pytest
 
 from tests.support.system import ROOT, System
 
@@ -69,15 +71,21 @@ class Release:
     @property
     def recorded_at(self) -> str:
         """When; the first one does not say it."""
-        return str(json.loads((self.folder / "sqlite.json").read_text()).get("recorded_at", ""))
+        return str(self.known("sqlite").get("recorded_at", ""))
 
-    @property
-    def has_stored_work(self) -> bool:
-        return (self.folder / f"sqlite{STORED_WORK}.json").exists()
+    def known(self, stem: str) -> dict[str, Any]:
+        """Return what it knew of a scene, without putting anything back."""
+        return dict(json.loads((self.folder / f"{stem}.json").read_text()))
 
-    @property
-    def has_project(self) -> bool:
-        return (self.folder / f"sqlite{PROJECT}.json").exists()
+    @contextmanager
+    def locked(self, stem: str) -> Iterator[None]:
+        """Let the tests of one recording take turns, because each uses its foreign names.
+
+        They cannot rename an exchange or a queue: the ids of the recorded commands depend on it.
+        """
+        with (self.folder / f"{stem}.json").open() as recording:
+            fcntl.flock(recording, fcntl.LOCK_EX)
+            yield
 
     def left_behind(self, stem: str, system: System) -> dict[str, Any]:
         """Put back database and queues as it left them; return what it knew of its commands."""
@@ -107,25 +115,18 @@ RELEASES = sorted(
     (Release(folder.name) for folder in FOLDER.glob("*") if folder.is_dir()),
     key=lambda release: release.recorded_at,
 )
-# Those from which an upgrade needs no stop.
-RUNNING_BESIDE = RELEASES[RELEASES.index(Release("9cf2ed87")) :]
 PREVIOUS = RELEASES[-1]
 
 
-def as_parameters(releases: Iterable[Release]) -> list[Any]:
-    """Return releases as the parameters of a test, which is `long` for all but the previous one."""
-    return [
-        pytest.param(one, id=one.commit, marks=() if one == PREVIOUS else pytest.mark.long)
-        for one in releases
-    ]
+def with_scene(suffix: str) -> list[Release]:
+    return [one for one in RELEASES if (one.folder / f"postgresql{suffix}.json").exists()]
 
 
-def call_old(system: System, old: Path, *arguments: str, **settings: str) -> tuple[int, str]:
-    """Run a command of the old release, and return its exit code and its output."""
-    try:
-        return 0, system.call(*arguments, root=old, **settings)
-    except subprocess.CalledProcessError as failure:
-        return failure.returncode, failure.stdout or failure.stderr
+def assert_shows_the_same(now: list[dict[str, Any]], then: list[dict[str, Any]]) -> None:
+    """Compare the rows of a command's JSON with recorded ones. They may have gained keys."""
+    # The audit may have gained a migration.
+    now, then = ([row for row in rows if row.get("action") != "migrate"] for rows in (now, then))
+    assert [{name: new[name] for name in old} for new, old in zip(now, then, strict=True)] == then
 
 
 def as_text(queue: str, properties: pika.BasicProperties, body: bytes) -> dict[str, Any]:

@@ -27,11 +27,14 @@ class Shop:
     def start(self, role: str, **settings: str) -> Process:
         return self._system.start(role, **self._options, **settings)
 
+    def send(self, *commands: SentCommand) -> None:
+        self._system.sender().send(commands)
+
     def apply(self, *commands: SentCommand) -> list[dict[str, Any]]:
         """Run a consumer and a relay until each command has an event; return the events."""
         system = self._system
         subscriber = system.subscriber()
-        system.sender().send(commands)
+        self.send(*commands)
         processes = [self.start(role, MAX_ATTEMPTS="1") for role in ("consume", "relay")]
 
         def events() -> dict[str, dict[str, Any]]:

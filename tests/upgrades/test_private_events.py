@@ -1,4 +1,4 @@
-"""Private events reach no queue, by this release or by one that does not know `publish=False`."""
+"""Private events reach no queue, by this release or by the previous one."""
 
 import pytest
 
@@ -8,18 +8,16 @@ from tests.support.foreign import create
 from tests.support.samples import command
 from tests.support.system import ROOT
 from tests.support.waiting import wait_for
-from tests.upgrades.release import Release
 
 NAME = "Ada Lovelace"
 SAMPLE = {"AGGREGATES": with_private_events.__name__}
 
 
-@pytest.fixture(params=["this", pytest.param("ac803f46", marks=pytest.mark.long)])
-def other(request, code_of):
-    """The arguments with which a release runs beside the consumer. The old one lacks the sample."""
-    if request.param == "this":
-        return {"root": ROOT, **SAMPLE}
-    return {"root": code_of(Release(request.param)), "AGGREGATES": "tests.sample.things"}
+@pytest.fixture(params=["this", pytest.param("previous", marks=pytest.mark.long)])
+def other(request):
+    """The arguments with which a release runs beside the consumer."""
+    root = ROOT if request.param == "this" else request.getfixturevalue("old")
+    return {"root": root, **SAMPLE}
 
 
 @pytest.fixture

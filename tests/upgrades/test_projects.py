@@ -1,4 +1,3 @@
-# This goes with the sample aggregate.
 """A project goes from one release to the next: of the component, or of its own classes."""
 
 from contextlib import closing
@@ -9,7 +8,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.schema.history import MigrationHistory
-from tests.support.changing_shop import choose
+from tests.support.changing_shop import choose, edit
 from tests.support.checker import check
 from tests.support.databases import on_empty_postgresql
 from tests.support.foreign import SentCommand
@@ -17,8 +16,8 @@ from tests.support.project import ROOT
 from tests.support.shop import ORDER, Shop, later_component
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from tests.upgrades.project_edits import add_batches
-from tests.upgrades.test_earlier_projects import Project, command
+from tests.upgrades.orders import command
+from tests.upgrades.shop import Shop as Project
 
 LATER = f"""
 import sqlalchemy as sa
@@ -28,6 +27,37 @@ def upgrade():
     op.add_column("inbox", sa.Column("later", sa.Text(), server_default="x", nullable=False))
     op.create_table("later", sa.Column("id", sa.Integer(), primary_key=True))
 """
+BATCHES = """
+@dataclass(frozen=True)
+class Batch:
+    quantity: int
+    sold: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Allocate(Command):
+    order_id: OrderID
+
+
+"""
+ALLOCATE = """
+    @handles(Allocate)
+    def allocate(self, command: Allocate) -> Change:
+        order = self.repository.get(command.order_id)
+        (batch,) = order.dto.batches or (Batch(1),)
+        if batch.sold == batch.quantity:
+            return self.saved(order, order.Updated(value="none left"))
+        order.dto.batches = (Batch(batch.quantity, batch.sold + 1),)
+        return self.saved(order, order.Updated(value="allocated"))
+"""
+
+
+def add_batches(shop: Shop) -> None:
+    """Give each order a batch of one piece, which `order.Allocate` sells if it is still there."""
+    shop.add("batches: tuple[Batch, ...] = ()")
+    module = shop.folder / ORDER
+    edit(module, r"(?=@dataclass\(eq=False\))", BATCHES)
+    module.write_text(module.read_text() + ALLOCATE)
 
 
 def traffic(orders: list[str]) -> list[SentCommand]:
@@ -91,7 +121,7 @@ def test_a_sold_out_batch_is_not_allocated_again_after_its_part_is_renamed(
     amqp_url: str, empty_database_url: str, tmp_path: Path
 ) -> None:
     shop = Shop.begin(tmp_path)
-    add_batches(shop.folder / "shop")
+    add_batches(shop)
     order = str(uuid4())
     with closing(System(amqp_url, empty_database_url, tmp_path)) as system:
         system.module = "shop"

@@ -10,12 +10,20 @@ import pytest
 
 from tests.support.system import ROOT, System
 from tests.support.waiting import wait_for
-from tests.upgrades.release import PREVIOUS, PROJECT, RELEASES, Release, as_parameters
-from tests.upgrades.shop import Shop
+from tests.upgrades.release import (
+    PREVIOUS,
+    PROJECT,
+    RELEASES,
+    Release,
+    assert_shows_the_same,
+    with_scene,
+)
+from tests.upgrades.shop import Shop, write_project
 
-WITH_PROJECT = [release for release in RELEASES if release.has_project]
+WITH_PROJECT = with_scene(PROJECT)
 ROLES = "consume", "relay", "tasks"
 WITH_DURATIONS = RELEASES[RELEASES.index(Release("507c41b5")) :]
+WITH_COROUTINE_IN_TASK_HANDLER = Release("3563cb7d")
 
 
 @pytest.fixture
@@ -31,10 +39,10 @@ def known(release, kind, system, tmp_path):
     """Put back the project's files and its database, and return what the release knew of them."""
     release.declare(system, "4")
     known = release.left_behind(f"{kind}{PROJECT}", system)
-    for name, lines in known["files"].items():
-        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / name).write_text("\n".join(lines))
-    (tmp_path / "pyproject.toml").touch()  # `new migration` knows a project by it.
+    write_project(tmp_path, known["files"])
+    if release == WITH_COROUTINE_IN_TASK_HANDLER:  # Take the step of the changelog.
+        component = tmp_path / "shop/component.py"
+        component.write_text(component.read_text().replace("TaskHandler", "AsyncTaskHandler"))
     return known
 
 
@@ -92,8 +100,7 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
     assert "No migration is needed" in shop.call("new", "migration", "nothing")
     for subject, recorded in known["histories"].items():
         history = json.loads(shop.call("history", *subject.split(), "--json"))
-        pairs = zip(history["entries"], recorded, strict=True)
-        assert [{name: now[name] for name in then} for now, then in pairs] == recorded
+        assert_shows_the_same(history["entries"], recorded)
     for name, recorded in known.get("states", {}).items():
         assert json.loads(shop.call("show", name, "1")) == recorded
 
@@ -116,8 +123,7 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
         assert "copy_balance" not in processes[0].log(), "a harmless trigger is no reason to log"
 
 
-@pytest.mark.parametrize("release", as_parameters(WITH_PROJECT))
-@pytest.mark.parametrize("kind", ["postgresql"])
+@pytest.mark.parametrize(("release", "kind"), [(PREVIOUS, "postgresql")], ids=["previous"])
 def test_each_release_takes_the_incoming_commands_and_the_tasks_of_the_other(
     system, known, old, tmp_path
 ):

@@ -1,8 +1,6 @@
 """Deadlines, tasks, schedules and subscriptions take effect once, across a change of release."""
 
-import fcntl
 import json
-import shutil
 import signal
 from collections import Counter
 from collections.abc import Callable, Iterator
@@ -17,7 +15,7 @@ import pytest
 from tests.support.health import metric
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
-from tests.upgrades.release import PREVIOUS, RELEASES, STORED_WORK, Release, as_parameters
+from tests.upgrades.release import PREVIOUS, STORED_WORK, Release, assert_shows_the_same, with_scene
 from tests.upgrades.stored_work import GIVE_UP_PLACE, HOLD_SECONDS, RUN_PLACE, TASK_PLACES
 from tests.upgrades.workload import (
     AMOUNT,
@@ -25,7 +23,6 @@ from tests.upgrades.workload import (
     ONLY_SHARD,
     PARCEL_ID,
     Workload,
-    copy_component_into,
 )
 from worker.tooling.dev.ports import find_free_port
 
@@ -35,18 +32,13 @@ HOUR_SECONDS = 3600
 MAX_BACKLOG = 60  # More waiting commands would only prolong the test on a slow machine.
 TIMEOUT_SECONDS = 90
 COMMAND_TYPES = "booking.Book", "timer.Ring", "RunSchedule", "delivery.RecordScan"
-WITH_STORED_WORK = [release for release in RELEASES if release.has_stored_work]
-WITH_PAUSES = RELEASES[RELEASES.index(Release("ac803f46")) :]
+WITH_STORED_WORK = with_scene(STORED_WORK)
+WITH_PAUSES = WITH_STORED_WORK[WITH_STORED_WORK.index(Release("ac803f46")) :]
 
 
 @pytest.fixture
 def lock_recording(release: Release, kind: str) -> Iterator[None]:
-    """Let the tests of one recording take turns, because each uses and deletes its exchange.
-
-    They cannot rename it: the ids of the recorded commands depend on its name.
-    """
-    with (release.folder / f"{kind}{STORED_WORK}.json").open() as recording:
-        fcntl.flock(recording, fcntl.LOCK_EX)
+    with release.locked(f"{kind}{STORED_WORK}"):
         yield
 
 
@@ -106,7 +98,11 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
 
 
 @pytest.mark.usefixtures("lock_recording")
-@pytest.mark.parametrize("release", as_parameters(WITH_PAUSES))
+@pytest.mark.parametrize(
+    "release",
+    [*(pytest.param(one, marks=pytest.mark.long) for one in WITH_PAUSES[:-1]), PREVIOUS],
+    ids=lambda release: release.commit,
+)
 @pytest.mark.parametrize("kind", [pytest.param("sqlite", marks=pytest.mark.long), "postgresql"])
 def test_the_histories_the_shard_keys_and_the_pause_of_a_release_still_hold(
     release: Release,
@@ -123,8 +119,7 @@ def test_the_histories_the_shard_keys_and_the_pause_of_a_release_still_hold(
         settings = {**workload.settings, **known["settings"]}
         for subject, recorded in known["histories"].items():
             history = json.loads(system.call("history", *subject.split(), "--json", **settings))
-            pairs = zip(history["entries"], recorded, strict=True)
-            assert [{name: now[name] for name in then} for now, then in pairs] == recorded
+            assert_shows_the_same(history["entries"], recorded)
 
         without_keys = system.start("tasks", **workload.settings)
         assert without_keys.wait() != 0
@@ -258,7 +253,6 @@ class RollingUpdate:
         wait_for(add_load_and_check, description, TIMEOUT_SECONDS, every=0.25)
 
 
-@pytest.mark.parametrize("release", as_parameters(WITH_STORED_WORK))
 @pytest.mark.parametrize(
     "shard",
     [pytest.param({}, id="whole"), pytest.param(ONLY_SHARD, id="shard", marks=pytest.mark.long)],
@@ -270,8 +264,6 @@ def test_a_rolling_update_and_its_rollback_neither_lose_nor_repeat_work(
     postgresql_database: str,
 ) -> None:
     system = make_bare_system(postgresql_database)
-    old = shutil.copytree(old, system.folder / "old")  # Other tests need it unchanged.
-    copy_component_into(old)
     for command in ("migrate", "declare"):
         system.call(command, root=old)
     subscriber = system.subscriber()

@@ -3,7 +3,6 @@
 import json
 from collections.abc import Callable
 from pathlib import Path
-from subprocess import CalledProcessError
 from uuid import UUID, uuid4
 
 import pytest
@@ -16,22 +15,10 @@ from tests.support.foreign import SentCommand
 from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from tests.upgrades.commands import TABLE, create, place, update, where_it_is_there
-from tests.upgrades.release import PREVIOUS, RELEASES, RUNNING_BESIDE, Release, as_parameters
+from tests.upgrades.commands import TABLE, create, place, update
+from tests.upgrades.release import RELEASES, Release, assert_shows_the_same
 
-pytestmark = where_it_is_there
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.commit)
-each_that_must_stop = pytest.mark.parametrize(
-    "release",
-    [release for release in RELEASES if release not in RUNNING_BESIDE],
-    ids=lambda release: release.commit,
-)
-each_running_beside = pytest.mark.parametrize("release", as_parameters(RUNNING_BESIDE))
-each_with_older_queues = pytest.mark.parametrize(
-    "release",
-    [release for release in RELEASES if release.topology != PREVIOUS.topology],
-    ids=lambda release: release.commit,
-)
 WITHOUT_ASKERS = {"f39a2c3"}  # It did not answer a sender who repeated a waiting command.
 MISBEHAVING = "tests.support.misbehaving"
 NOT_CONVERTED = """
@@ -64,14 +51,7 @@ def test_what_a_release_left_behind_is_worked_off(
     assert system.count("retries", "CAST(askers AS TEXT) LIKE '%nobody%'") == int(has_asker)
     for words, then_shown in known.get("shown", {}).items():
         now_shown = json.loads(system.call_in_process(*words.split(), "--json"))
-        # Some releases have recorded a migration, and one was just done.
-        shown, recorded = (
-            [row for row in rows if row.get("action") != "migrate"]
-            for rows in (now_shown, then_shown)
-        )
-        assert [
-            {name: row[name] for name in then} for row, then in zip(shown, recorded, strict=True)
-        ] == recorded
+        assert_shows_the_same(now_shown, then_shown)
     before = endings(system)
     unsent = system.count("outbox", "reply_to IS NULL")
     assert "retrying" in before.values()
@@ -107,9 +87,8 @@ def test_what_a_release_left_behind_is_worked_off(
     assert [process.code for process in processes] == [None, None]
 
 
-@each_running_beside
-def test_a_release_and_the_next_work_side_by_side(
-    release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
+def test_the_previous_release_works_beside_this_one(
+    old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
     system = make_bare_system(postgresql_database)
     for command in ("migrate", "declare"):
@@ -117,7 +96,7 @@ def test_a_release_and_the_next_work_side_by_side(
     system.call("migrate")  # under the old ones' feet
     subscriber = system.subscriber()
     shared = {"PREFETCH_COUNT": "20", "BATCH_SIZE": "10", "LOG_LEVEL": "debug"}
-    # The next release waits three heartbeats for the queue to have no other consumer.
+    # This release waits three heartbeats for the queue to have no other consumer.
     shared["AMQP_URL"] = f"{system.amqp_url}?heartbeat=4"
     old_relay = system.start("relay", root=old)
     old_relay.wait_for_log("relaying")
@@ -144,40 +123,8 @@ def test_a_release_and_the_next_work_side_by_side(
         assert consumer.log().count('"batch"') > 1, "one of the two has done nothing"
 
 
-@pytest.mark.long
-@each_that_must_stop
-def test_the_work_of_an_older_release_is_continued_after_it_has_stopped(
+def test_the_previous_release_goes_on_after_a_rollback(
     old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
-) -> None:
-    system = make_bare_system(postgresql_database)
-    for command in ("migrate", "declare"):
-        system.call(command, root=old)
-    subscriber, sender, entity = system.subscriber(), system.sender(), str(uuid4())
-    old_relay = system.start("relay", root=old)
-    old_consumer = system.start("consume", module=MISBEHAVING, root=old, RETRY_DELAYS="3600")
-    failing, sent = [create(entity), update(entity, "bug")], traffic(800)
-    sender.send([*failing, *sent[:400]])
-    wait_for(lambda: subscriber.distinct() == 401, "events by the old relay", 60)
-    assert old_consumer.stop() == 0, old_consumer.log()
-    system.execute("UPDATE retries SET due_at = now()")
-    wait_for(system.waiting, "the retry that the old relay publishes", 60)
-    assert old_relay.stop() == 0, old_relay.log()
-    sender.send([*sent[400:], *sent[::10]])
-
-    system.call("migrate")
-    worker = system.work()
-    sent += failing
-    wait_for(lambda: subscriber.distinct() == len(sent), "all events", 60)
-    wait_for(lambda: system.waiting() == system.count("outbox") == 0, "nothing left")
-    assert system.count("retries") == 0
-    assert check(system, sent, subscriber.all(), table=TABLE, in_order=[]).problems == []
-    assert worker.stop() == 0, worker.log()
-
-
-@pytest.mark.long
-@each_running_beside
-def test_a_release_goes_on_where_the_next_has_been_taken_back(
-    release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
     system = make_bare_system(postgresql_database)
     for command in ("migrate", "declare"):
@@ -199,29 +146,6 @@ def test_a_release_goes_on_where_the_next_has_been_taken_back(
     wait_for(lambda: subscriber.distinct() == 5, "the events of all")
     wait_for(lambda: system.count("retries") == 0, "no retry left")
     assert check(system, [*sent, *late], subscriber.all(), table=TABLE).problems == []
-
-
-@pytest.mark.long
-@each_with_older_queues
-def test_a_release_that_meets_newer_queues_is_given_its_own_without_loss(
-    release: Release, old: Path, make_bare_system: Callable[[str], System], sqlite_database: str
-) -> None:
-    """As decision 28 tells: the backstop queue, empty, is deleted while nobody works."""
-    system = make_bare_system(sqlite_database)
-    for command in ("migrate", "declare"):
-        system.call(command)
-    sent = create()
-    system.sender().send([sent])
-    backstop = f"{system.queue}.dead"
-    with pytest.raises(CalledProcessError) as refusal:
-        system.call("declare", root=old)
-    assert "x-overflow" in refusal.value.stderr or "x-delivery-limit" in refusal.value.stderr
-    assert system.waiting(backstop) == 0
-    system.delete_queue(backstop)
-    subscriber = system.subscriber()
-    system.start("run", root=old)
-    wait_for(lambda: subscriber.distinct() == 1, "the event")
-    assert subscriber.heard[0].body["command_id"] == sent.command_id
 
 
 def traffic(number: int) -> list[SentCommand]:

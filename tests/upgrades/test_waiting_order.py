@@ -1,4 +1,4 @@
-"""This release and an earlier one apply each other's waiting commands in the same order."""
+"""This release and the previous one apply each other's waiting commands in the same order."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -9,13 +9,8 @@ import pytest
 from tests.support.foreign import SentCommand
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
-from tests.upgrades.commands import create, update, where_it_is_there
-from tests.upgrades.release import RUNNING_BESIDE, Release, as_parameters
+from tests.upgrades.commands import create, update
 
-pytestmark = [
-    where_it_is_there,
-    pytest.mark.parametrize("release", as_parameters(RUNNING_BESIDE)),
-]
 HOUR_MS = 3_600_000
 
 
@@ -96,10 +91,9 @@ def let_four_hours_pass(system: System) -> None:
     )
 
 
-@pytest.mark.parametrize("written_by", ["this release", "the earlier release"])
+@pytest.mark.parametrize("written_by", ["this release", "the previous release"])
 def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
     written_by: str,
-    release: Release,
     old: Path,
     make_bare_system: Callable[[str], System],
     migrated_postgresql_url: str,
@@ -113,13 +107,9 @@ def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
     assert system.count("retries") == sum(map(len, expected.values()))
 
     let_four_hours_pass(system)
-    followed = [writer.blocked, writer.dated]
-    # The replays of release 0.4 name no wait list.
-    if written_by == "this release" or release.commit != "9cf2ed87":
-        followed.append(writer.replayed)
-    for entity in followed:
-        expected[entity].append(update(entity, "from the queue"))
-    system.sender().send([expected[entity][-1] for entity in followed])
+    for entity, sent in expected.items():
+        sent.append(update(entity, "from the queue"))
+    system.sender().send([sent[-1] for sent in expected.values()])
     for role in ("consume", "relay"):
         system.start(role, root=reader_root)
 
