@@ -46,7 +46,7 @@ from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_
     is_flag=True,
     help="Run only the part in which the database comes and goes.",
 )
-@click.option("--beside", metavar="COMMIT", help="A release that runs some of the processes.")
+@click.option("--beside", metavar="COMMIT", help="The previous release, to run some processes.")
 @click.option("--rabbitmq", metavar="VERSION", help="A version that `make compat` has (as root).")
 def main(
     minutes: float,
@@ -72,10 +72,6 @@ def main(
             sys.exit(compat.run_on(rabbitmq, [sys.executable, "-m", "tests.chaos", *sys.argv[1:]]))
         with interrupt_on_termination_signals(), TemporaryDirectory() as folder:
             root = Release(beside).check_out(Path(folder)) if beside else ROOT
-            if (runs_all_parts or has_named_part) and not (root / "tests/chaos/tasks").exists():
-                raise click.UsageError(
-                    f"{beside} has no deadlines or tasks. Use --cluster or --no-cluster with it."
-                )
             results = []
             if runs_all_parts or only_deadlines:
                 results.append(_run_deadlines(console, root))
