@@ -15,6 +15,16 @@ from tests.upgrades.release import PREVIOUS, SERVICE, assert_shows_the_same, wit
 from tests.upgrades.shop import Shop, write_project
 
 TIMEOUT_SECONDS = 60
+# What is shown of a waiting command under these keys changes when it falls due.
+BY_CLOCK = {
+    "wait_state",
+    "overdue",
+    "is_abandoned",
+    "is_planned",
+    "explanation",
+    "state",
+    "summary",
+}
 
 
 @pytest.fixture
@@ -33,6 +43,14 @@ def wait_for_rows(system, count, table, condition="true"):
 def wait_until_sent(system):
     for table in (PUBLICATIONS, "outbox"):
         wait_for_rows(system, 0, table)
+
+
+def without_clock(rows):
+    """Return recorded rows, of which those with a due time have only the keys that stay."""
+    return [
+        {key: row[key] for key in row.keys() - BY_CLOCK} if row.get("due_at") else row
+        for row in rows
+    ]
 
 
 def amounts_in(publications):
@@ -79,10 +97,12 @@ def test_the_recorded_work_of_a_service_is_shown_and_finished_once(release, kind
         shop.call("verify")
         assert bank.bookings() == known["booked"]
         for words, shown in {**known["shown"], "waiting list": known["waiting"]}.items():
-            assert_shows_the_same(json.loads(shop.call(*words.split(), "--json")), shown)
+            assert_shows_the_same(
+                json.loads(shop.call(*words.split(), "--json")), without_clock(shown)
+            )
         for subject, entries in known["histories"].items():
             history = json.loads(shop.call("history", *subject.split(), "--json"))
-            assert_shows_the_same(history["entries"], entries)
+            assert_shows_the_same(history["entries"], without_clock(entries))
 
         # The recording has what the release's own relay made of the same rows.
         bank.bind("ledger", "archive")
