@@ -324,7 +324,6 @@ retries = _table_with_serial_id(
         **_partial_index_options("joins IS NOT NULL"),
     ),
     sa.Index("ix_retries_joined", "joins", "due_at", **_partial_index_options(JOINED_ROW_SQL)),
-    sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
     info=_BINARY_COPY_TABLE_MARKER,
     # A batch raises the crash counts of all rows of a page. If their new versions fit into that
     # page, PostgreSQL adds no index entries for them. So migration c030 sets a fillfactor of 50.
