@@ -11,7 +11,7 @@ from tests.support.changing_shop import ChangingShop, edit
 from tests.support.postgresql import as_worker, connect
 from tests.support.project import ROOT, environment
 from tests.support.shop import Shop
-from tests.upgrades.release import Release
+from tests.upgrades.release import PREVIOUS
 
 pytestmark = pytest.mark.slow
 COLOUR, SIZE, NOTE = (f"{name}: str | None = None" for name in ("colour", "size", "note"))
@@ -230,17 +230,16 @@ def test_a_user_who_may_not_remember_still_migrates(releases, postgresql_databas
 
 
 def test_the_last_release_migrates_and_starts_after_a_squash(releases, make_database, tmp_path):
-    last = Release("507c41b5")
-    if not last.is_in_history:
-        pytest.skip("507c41b5 is not in this clone")
+    if not PREVIOUS.is_in_history:
+        pytest.skip(f"{PREVIOUS.commit} is not in this clone")
     (tmp_path / "old").mkdir()
-    component = last.check_out(tmp_path / "old")
+    component = PREVIOUS.check_out(tmp_path / "old")
     third = releases["third"]
     production = make_database()
     third.migrates_and_starts(production, component)
     execute(production, ROW)
 
-    assert "has not had 0002_note" in releases["deleted"].stops(production)
+    assert "has not had 0001_squashed, 0002_note" in releases["deleted"].stops(production)
     releases["squashed"].migrates(production)
 
     assert_has_every_change(production)
