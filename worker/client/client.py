@@ -37,11 +37,9 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
-    A program can create the client while the broker is down. Without arguments, it can also do so
-    in a module that the component imports, because only the first command imports the component.
-    That blocks even in a coroutine, and does not count towards `timeout`. If it fails, the next
-    command tries again. The settings are read then, too, unless the component was imported before
-    the client was created. With `settings`, the client imports the component at once.
+    A program can create the client while the broker is down. Without `settings`, it can also do so
+    in a module that the component reaches by `import` statements. Then only the first command
+    imports the component and reads the settings, which blocks even in a coroutine.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.
@@ -70,8 +68,7 @@ class Client:
             `RemoteCommand`, imports no project, and uses no setting but `AMQP_URL`.
 
     Raises:
-        SettingsError: A setting is invalid. With only `settings`, the component may also be
-            missing, or still being imported.
+        SettingsError: A setting is invalid.
         ValueError: No queue can have that name.
 
     Example:
@@ -148,7 +145,6 @@ class Client:
             ValueError: A field or an option is invalid, or cannot be encoded exactly, such as
                 `Decimal("1.005")` in a field with two places. Or the body is too large. Or
                 `connection` is given to a client with `queue` or `COMMAND_EXCHANGE`.
-            SettingsError: A setting is invalid, or the component cannot be imported.
             RuntimeError: The database of `connection` does not have the table.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
@@ -249,7 +245,6 @@ class Client:
                 same object.
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
-            SettingsError: A setting is invalid, or the component cannot be imported.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.

@@ -1,9 +1,7 @@
 """Finds the component to which a client sends: the program's own, or another one by its queue."""
 
-import os
-import sys
 from collections.abc import Callable
-from functools import partial
+from functools import cache, partial
 from typing import NamedTuple
 
 from worker.amqp.broker import Broker
@@ -11,6 +9,7 @@ from worker.amqp.sending_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.client.connection_thread import OpenBroker
 from worker.client.encoding import CommandEncoder
+from worker.client.import_cycles import unfinished_modules, would_close_cycle
 from worker.composition import build_message_codec, import_definition
 from worker.definition.component import lists_entries
 from worker.runtime.exceptions import SettingsError
@@ -22,17 +21,6 @@ from worker.settings import (
     parse_queue_or_exchange_name,
     read_amqp_url,
     read_sender_settings,
-)
-
-_SENDER_VARIABLES = (
-    "AGGREGATES",
-    "AMQP_URL",
-    "AMQP_URL_FILE",
-    "COMPONENT_NAME",
-    "COMMAND_QUEUE",
-    "COMMAND_EXCHANGE",
-    "DATABASE_SCHEMA",
-    "MAX_MESSAGE_BYTES",
 )
 
 
@@ -51,63 +39,14 @@ class Target(NamedTuple):
     own: OwnComponent | None
 
 
-class _LazyTarget:
-    """Imports the component at the first command, because the component may import its sender.
-
-    It has no lock, which could deadlock with Python's import lock, or stay held in a forked
-    process. Threads that come at once wait for the same import, and get equal targets.
-    """
-
-    def __init__(self) -> None:
-        module = sys.modules.get(aggregates_module_name())
-        self._settings = read_sender_settings() if module and lists_entries(module) else None
-        # A component that is being imported may still set variables.
-        names = () if module else _SENDER_VARIABLES
-        self._variables = {name: os.environ.get(name) for name in names}
-        self._first_import_error: Exception | None = None
-        self._target: Target | None = None
-
-    def get(self) -> Target:
-        if self._target is None:
-            self._refuse_changed_variables()
-            self._import()
-            self._target = _target_with(self._settings or read_sender_settings())
-        return self._target
-
-    def _refuse_changed_variables(self) -> None:
-        for name, value in self._variables.items():
-            if os.environ.get(name) != value:
-                raise SettingsError(
-                    f"{name} has changed between `Client()` and its first command, so it is unclear"
-                    " where to send. Set it before you create the client. To keep the earlier"
-                    " value, create `Client(read_settings())`."
-                )
-        self._variables = {}  # The import may change them, and other threads may come meanwhile.
-
-    def _import(self) -> None:
-        try:
-            _import_component()
-        except SettingsError:
-            raise
-        except Exception as error:
-            # A later attempt can stumble over what the first has left behind, such as a table.
-            cause = self._first_import_error = self._first_import_error or error
-            # Callers take a `ValueError` or a `TypeError` for an invalid command.
-            raise SettingsError(
-                f"The client cannot import {aggregates_module_name()}:"
-                f" {type(cause).__name__}: {cause}"
-            ) from cause
-
-
 def target_getter(settings: Settings | None, queue: str | None) -> Callable[[], Target]:
     """Check the arguments of `Client`, and return a function that gives its target."""
     if queue is not None:
         target = _remote_target(settings, queue)
-    elif settings is None:
-        return _LazyTarget().get
+    elif settings is None and would_close_cycle(aggregates_module_name()):
+        return cache(partial(_import_own_target, None))
     else:
-        _import_component()
-        target = _target_with(settings)
+        target = _import_own_target(settings)
     return lambda: target
 
 
@@ -125,18 +64,15 @@ def _remote_target(settings: Settings | None, queue: str) -> Target:
     return Target(_broker_opener(read_amqp_url(), "client"), destination, None)
 
 
-def _import_component() -> None:
-    """Import the module that `AGGREGATES` names, and require that it has its lists."""
-    module = import_aggregates_module()
-    if not lists_entries(module):
+def _import_own_target(given: Settings | None) -> Target:
+    name = aggregates_module_name()
+    if name in unfinished_modules() and not lists_entries(import_aggregates_module()):
         raise SettingsError(
-            f"AGGREGATES: the module {module.__name__} has no AGGREGATES, or is still being"
-            " imported. In a module that it imports, create `Client()` without settings, and send"
-            " only from functions."
+            f"{name} is still being imported, so its name and its commands are not known yet. In a"
+            " module that it imports, create `Client()` without settings, and send only from"
+            " functions."
         )
-
-
-def _target_with(settings: Settings | SenderSettings) -> Target:
+    settings = given or read_sender_settings()
     definition = import_definition()
     codec = build_message_codec(definition)
     encoder = CommandEncoder(definition, codec, settings.max_message_bytes)

@@ -58,49 +58,6 @@ with sa.create_engine("sqlite://").connect() as connection:
     client.send(Create(), connection=connection)
     print(connection.exec_driver_sql("SELECT component FROM incoming_commands").scalar())
 """
-RECORDING = """
-import asyncio, os, sys, threading
-from web.app import client
-from tests.sample.thing import Create
-from worker.runtime.exceptions import SettingsError
-from worker.testing import record_commands
-
-assert "shop.component" not in sys.modules
-commands = [Create() for _ in range(8)]
-with record_commands() as sent:
-"""
-SEND_TWICE = f"""{RECORDING}
-    for command in commands[:2]:
-        try:
-            client.send(command)
-            print("sent")
-        except SettingsError as error:
-            print(error)
-"""
-FROM_THREADS = f"""{RECORDING}
-    together = threading.Barrier(8, timeout=30)
-    def send(command):
-        together.wait()
-        client.send(command)
-    sys.setswitchinterval(1e-6)
-    threads = [threading.Thread(target=send, args=[command]) for command in commands]
-    [thread.start() for thread in threads]
-    [thread.join() for thread in threads]
-    print(len(sent) == 8)
-"""
-FROM_TASKS = f"""{RECORDING}
-    async def send_all():
-        await asyncio.gather(*map(client.send_async, commands))
-    asyncio.run(send_all())
-    print([each.command for each in sent] == commands)
-"""
-FROM_A_FORK = f"""{RECORDING}
-    child = os.fork()
-    client.send(commands[0])
-    if child == 0:
-        os._exit(0)
-    print(os.waitpid(child, 0)[1] == 0)
-"""
 
 
 @pytest.mark.slow
@@ -121,13 +78,13 @@ def test_a_broker_that_is_down_is_one_warning():
 def send(tmp_path):
     """Run an application that sends, and prints the name of the component in its row."""
 
-    def run(first="web.app", in_tasks="", settings="", program=SEND, **variables):
+    def run(first="web.app", in_tasks="", settings="", **variables):
         files = {
             "shop/component.py": COMPONENT,
             "shop/tasks.py": f"{in_tasks}\nTASK_HANDLERS = ()",
             "web/app.py": APPLICATION.format(settings=settings),
             "web/services/__init__.py": "from ..app import client as mail",
-            "send.py": program.format(first=first),
+            "send.py": SEND.format(first=first),
         }
         for path, text in files.items():
             (tmp_path / path).parent.mkdir(exist_ok=True)
@@ -158,7 +115,6 @@ def test_settings_that_a_client_does_not_use_may_have_any_value(send, url):
         ("web.app", "from web.services import mail"),
         ("web.app", "import typing\nif not typing.TYPE_CHECKING: from web.app import client"),
         ("web.app", "from web.app import *; client"),
-        ("web.app", "from importlib import import_module; import_module('web.app').client"),
         ("web.app", "import os; os.mkdir('only once'); from web.app import client"),
     ],
 )
@@ -173,57 +129,23 @@ def test_settings_that_were_read_before_the_component_had_its_name_are_refused(s
 
 
 @pytest.mark.slow
-def test_a_client_with_settings_keeps_those_of_its_creation(send):
+@pytest.mark.parametrize(
+    "guard", ["def later():", "if TYPE_CHECKING:", "if __name__ == '__main__':"]
+)
+def test_without_a_cycle_a_client_keeps_the_settings_of_its_creation(send, guard):
     first = "os, web.app; os.environ['COMPONENT_NAME'] = 'later'"
-    assert send(first, settings="read_settings()", PROVIDER_KEY="key") == "boutique\n"
+    in_tasks = f"from typing import TYPE_CHECKING\n{guard} import web.app"
+    assert send(first, in_tasks) == "boutique\n"
 
 
 @pytest.mark.slow
-def test_a_variable_that_changes_before_the_first_command_is_refused(send):
-    output = send("os, web.app; os.environ['COMPONENT_NAME'] = 'later'")
-    assert "SettingsError: COMPONENT_NAME has changed between `Client()` and its first" in output
-
-
-@pytest.mark.slow
-def test_after_the_import_of_the_component_a_client_keeps_the_settings_of_its_creation(send):
-    first = "os, shop.component, web.app; os.environ['COMPONENT_NAME'] = 'later'"
-    assert send(first) == "boutique\n"
-
-
-@pytest.mark.slow
-def test_a_component_may_set_a_variable_after_it_has_imported_the_client(send):
-    in_tasks = "import os, web.app; os.environ['COMPONENT_NAME'] = 'own'"
-    assert send("shop.component", in_tasks) == "own\n"
-
-
-@pytest.mark.slow
-def test_the_component_may_set_a_variable_of_the_client(send):
-    assert send(in_tasks="import os; os.environ['COMPONENT_NAME'] = 'own'") == "own\n"
-
-
-@pytest.mark.slow
-def test_an_invalid_setting_is_refused_by_the_first_command(send):
+def test_an_invalid_setting_is_refused_when_the_client_is_created(send):
     output = send(MAX_MESSAGE_BYTES="many")
-    assert "client.send(Create()" in output
+    assert "client = Client()" in output
     assert '"MAX_MESSAGE_BYTES" invalid' in output
 
 
 @pytest.mark.slow
-def test_each_command_names_the_first_cause_of_a_failed_import(send):
-    in_tasks = "import os; os.mkdir('only once'); raise ValueError('no key')"
-    refusal = "The client cannot import shop.component: ValueError: no key\n"
-    assert send(in_tasks=in_tasks, program=SEND_TWICE) == 2 * refusal
-
-
-@pytest.mark.slow
-def test_a_command_is_sent_once_the_import_succeeds(send):
-    in_tasks = "import os\nif not os.path.exists('tried'): os.mkdir('tried'); raise OSError('busy')"
-    refusal = "The client cannot import shop.component: OSError: busy\n"
-    assert send(in_tasks=in_tasks, program=SEND_TWICE) == refusal + "sent\n"
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("program", [FROM_THREADS, FROM_TASKS, FROM_A_FORK], ids=range(3))
-def test_first_commands_may_come_from_threads_from_an_event_loop_or_from_a_fork(send, program):
-    in_tasks = "import os; os.mkdir(str(os.getpid())); from web.app import client"
-    assert send(in_tasks=in_tasks, program=program) == "True\n"
+def test_the_component_may_set_a_variable_of_a_client_that_exists_already(send):
+    in_tasks = "import os; os.environ['COMPONENT_NAME'] = 'own'"
+    assert send("web.app, shop.component", in_tasks) == "own\n"
