@@ -21,8 +21,6 @@ from persistence.columns.scalar_types import SCALAR_TYPES
 from persistence.columns.scalars import exact_text_type
 from persistence.engine.errors import MappingError
 
-_unclaimed_table_names: set[str] = set()
-
 VERSION_CHECK_NAME = "version_is_positive"
 
 
@@ -41,9 +39,6 @@ def table(name: str) -> sa.Table:
     Raises:
         MappingError: A table of this name exists already.
     """
-    if name in _unclaimed_table_names:
-        _unclaimed_table_names.remove(name)
-        return metadata.tables[name]
     if name in metadata.tables:
         raise MappingError(
             f"there is a table {name} already: if the aggregate has a second entry, delete that;"
@@ -51,14 +46,6 @@ def table(name: str) -> sa.Table:
         )
     is_positive = sa.CheckConstraint("version > 0", name=VERSION_CHECK_NAME)
     return sa.Table(name, metadata, is_positive)
-
-
-def get_or_create_aggregate_table(name: str) -> sa.Table:
-    """Return the aggregate table of this name, and add it to `metadata` if it is missing."""
-    if name not in metadata.tables:
-        table(name)
-        _unclaimed_table_names.add(name)
-    return metadata.tables[name]
 
 
 def add_missing_columns(target: sa.Table, dto: type[Any], mapped_names: Collection[str]) -> None:

@@ -93,7 +93,7 @@ def _parse_json(body: bytes, decode: Callable[[str], Any], wanted: type[_Contain
         raise _malformed_body_error(f"is not JSON: {error}") from error
     except UnicodeDecodeError as error:
         bad_byte = f"byte {error.start} is {body[error.start]:#04x}"
-        raise _malformed_body_error(f"is not UTF-8: {bad_byte}; send UTF-8") from error
+        raise _malformed_body_error(f"is not UTF-8: {bad_byte}; send JSON in UTF-8") from error
     except RecursionError as error:
         raise json_nested_too_deeply_error() from error
     except ValueError as error:

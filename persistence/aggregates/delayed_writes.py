@@ -30,7 +30,7 @@ class DelayedWrites:
     Attributes:
         rows: The rows of `UnitOfWork.insert`.
         has_had_objects: Whether the session has had an ORM object that belongs to no aggregate.
-        is_writing: Whether the running statement is one of the unit of work's own writes.
+        is_writing: Whether the running statement is one of the batch's own writes.
         failure: The error of such a write, until a rollback has undone it.
     """
 

@@ -72,17 +72,17 @@ def _discarding(method: Callable[..., None]) -> Any:
 
 
 class UnitOfWorkSession(Session):
-    """An ORM session that joins the transaction of a unit of work, and cannot end it.
+    """An ORM session that joins the transaction of a batch, and cannot end it.
 
     Args:
-        transaction: The transaction of the unit of work.
+        transaction: The transaction of the batch.
         identity_maps: A live view of its identity maps.
         aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
         held_locks: The DTO classes and ids of the aggregates that were locked before the batch's
             first command. The session empties this set if the project may have committed.
 
     Attributes:
-        shared_transaction: The transaction of the unit of work.
+        shared_transaction: The transaction of the batch.
         delayed: The project's rows and objects that are not written yet.
         use: What the running command has done with the session.
         has_lent_connection: The project has got the connection, and may use its driver unseen.
@@ -241,7 +241,7 @@ class UnitOfWorkSession(Session):
     rollback = commit
 
     def close(self) -> None:
-        """Do nothing, so that a project's `with session:` leaves it to the unit of work."""
+        """Do nothing, so that a project's `with session:` leaves it to the batch."""
 
     def end(self) -> None:
         """Close the session at the end of its segment."""

@@ -1,4 +1,4 @@
-"""The repository that loads and saves aggregates in a unit of work."""
+"""The repository that loads and saves aggregates in a batch."""
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field

@@ -196,8 +196,7 @@ class ProcessStatusReport:
         command_type: The type of `command`.
         aggregate_type: The kind of that command's aggregate.
         aggregate_id: The id of that aggregate.
-        tasks: The recent attempts of each type of task that it can run. None if its release knows
-            no rates and pauses.
+        tasks: The recent attempts of each type of task that it can run. None in other processes.
     """
 
     id: UUID

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from types import SimpleNamespace
 from typing import Any
 from uuid import uuid4
 from zoneinfo import ZoneInfo
@@ -45,7 +46,8 @@ class Unhandled(Task):
 @pytest.fixture(autouse=True)
 def project(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("AGGREGATES", with_task_settings.__name__)
-    monkeypatch.setattr("worker.settings.read_team_settings", lambda env: ProviderSettings())
+    module = SimpleNamespace(read_team_settings=lambda env: ProviderSettings())
+    monkeypatch.setattr("worker.settings._project_module", lambda: module)
 
 
 @pytest.fixture

@@ -69,7 +69,7 @@ def test_what_is_sent_as_data_is_applied(system: System) -> None:
         assert kept.items() <= carried.items(), case
 
 
-def test_what_cannot_be_read_is_a_dead_letter_that_says_what_to_set(system: System) -> None:
+def test_what_cannot_be_read_is_a_dead_letter_that_names_the_cause(system: System) -> None:
     replies = system.replies()
     asking = {"reply_to": f"/queues/{replies.queue}"}
     sent = [

@@ -199,16 +199,6 @@ def test_a_time_in_the_past_is_now(scenario, kinds):
     assert [sent.command_id for sent in scenario.due()] == [kinds["date"]]
 
 
-def test_what_an_older_release_has_sent_can_be_moved(scenario):
-    received = scenario.failed()
-    with scenario.database.engine.begin() as connection:
-        connection.execute(text("UPDATE retries SET sends = 1"))
-    later = datetime(2100, 1, 1, tzinfo=UTC)
-    assert reschedule(scenario.database, "tests", [received.command_id], later) == {
-        received.command_id
-    }
-
-
 def test_more_than_a_bite_are_hurried(scenario):
     received = scenario.failed()
     ids = [uuid4() for _ in range(COMMANDS_PER_RESCHEDULE_TRANSACTION)] + [received.command_id]

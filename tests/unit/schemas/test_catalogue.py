@@ -6,7 +6,8 @@ from uuid import UUID
 
 import pytest
 
-from domain import Change, handles, handling
+import domain
+from domain import Change, handles
 from domain.messages import Command, Event
 from schemas.base import CommandSchema, EventSchema
 from schemas.catalogue import SchemaCatalogue
@@ -48,7 +49,7 @@ class Archived(Event, Shelf.Archived):
     thing_id: UUID
 
 
-class Archivist(handling.CommandHandler):
+class Archivist(domain.CommandHandler):
     """The handler of the second aggregate."""
 
     @handles(Archive)
