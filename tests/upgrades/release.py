@@ -132,6 +132,7 @@ def assert_shows_the_same(now: list[dict[str, Any]], then: list[dict[str, Any]])
 def as_text(queue: str, properties: pika.BasicProperties, body: bytes) -> dict[str, Any]:
     """Return a message as JSON knows it."""
     known = {k: v for k, v in vars(properties).items() if v is not None}
+    known.pop("wire_bytes", None)  # Our patch of pika adds it, if this process has connected.
     known.get("headers", {}).pop("x-delivery-count", None)  # of this delivery, not of the message
     return {
         "queue": queue,

@@ -44,7 +44,7 @@ class Failures:
         component: Component,
         recorder: Recorder,
         wait_lists: WaitLists,
-        log: FailureLog,
+        failure_log: FailureLog,
         activity: Activity,
     ) -> None:
         self._batch = batch
@@ -52,7 +52,7 @@ class Failures:
         self._settings = component.settings
         self._recorder = recorder
         self._wait_lists = wait_lists
-        self._log = log
+        self._failure_log = failure_log
         self._handler_timeouts = activity.handler_timeouts
 
     def fail_rejected(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
@@ -60,8 +60,8 @@ class Failures:
         code = rejection_code(rejection)
         reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
         attempt = self._current_attempt(item)
-        self._log.add("internal command rejected", item, attempt.number, code)
-        self._log.add_error(item, rejection, attempt, is_last=True)
+        self._failure_log.add("internal command rejected", item, attempt.number, code)
+        self._failure_log.add_error(item, rejection, attempt, is_last=True)
         dead_letter = failure_texts.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )
@@ -71,7 +71,7 @@ class Failures:
         """Make a dead letter of a command that gets no further attempt."""
         error = _error_to_report(decision)
         if error is not None:
-            self._log.add_error(item, error, self._current_attempt(item), is_last=True)
+            self._failure_log.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(
                 item, failure_texts.build_undecodable_dead_letter(item, decision.decoding_error)
@@ -81,10 +81,10 @@ class Failures:
         if decision.kind == FAILURE_KIND_CRASH and timeouts:
             dead_letter = failure_texts.build_timeout_dead_letter(item, timeouts)
             attempt = entry.attempt if entry else 1
-            self._log.add("command given up", item, attempt, dead_letter.reason)
+            self._failure_log.add("command given up", item, attempt, dead_letter.reason)
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
         if decision.kind in (FAILURE_KIND_CRASH, "expired"):
-            self._log.add("command given up", item, entry.attempt if entry else 1, reason)
+            self._failure_log.add("command given up", item, entry.attempt if entry else 1, reason)
         owner = aggregate_of_message_type(self._component, item.message)
         if (
             decision.kind == FAILURE_KIND_CRASH
@@ -102,16 +102,18 @@ class Failures:
     def fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
         attempt = self._current_attempt(item)
-        self._log.add_traceback(item, error)
+        self._failure_log.add_traceback(item, error)
         is_last = attempt.counted_attempts >= self._settings.max_attempts
-        self._log.add_error(item, error, attempt, is_last=is_last)
+        self._failure_log.add_error(item, error, attempt, is_last=is_last)
         if is_last:
             return self._fail_last_attempt(item, attempt, error)
         due_at = self._batch.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
         summary = failure_texts.error_summary_without_message(error)
-        self._log.add("attempt failed", item, attempt.number, summary, next_at=due_at.isoformat())
+        self._failure_log.add(
+            "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
+        )
         reason = failure_texts.masked_error_class_and_message(error)
         frames = failure_texts.traceback_without_messages(error)
         description = failure_texts.describe_failed_attempt(reason, frames)
@@ -128,7 +130,7 @@ class Failures:
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
         summary = failure_texts.error_summary_without_message(error)
-        self._log.add("attempt failed, command given up", item, attempt.number, summary)
+        self._failure_log.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # Its type or a field is still unknown.
             dead_letter = failure_texts.build_dead_letter(
                 item, error.kind, error.reason, errors=error.errors, attempts=attempt.history

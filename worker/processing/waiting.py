@@ -50,14 +50,14 @@ class Waits:
         batch: Batch,
         recorder: Recorder,
         wait_lists: WaitLists,
-        log: FailureLog,
+        failure_log: FailureLog,
         activity: Activity,
         service_locks: ServiceLocks | None,
     ) -> None:
         self._batch = batch
         self._recorder = recorder
         self._wait_lists = wait_lists
-        self._log = log
+        self._failure_log = failure_log
         self._service_locks = service_locks
         self._now = batch.shared_time()
         self._hung_command_ids = activity.previously_hung_commands
@@ -118,9 +118,11 @@ class Waits:
         """Log why the database keeps a command waiting. One line is enough for the whole list."""
         if wait.reason == Reason.LOCK:
             why = wait.logged_error or "another transaction has locked its aggregate"
-            self._log.add("a command waits for a lock", item, attempt, why)
+            self._failure_log.add("a command waits for a lock", item, attempt, why)
         elif wait.logged_error:
-            self._log.add("the database refuses a command", item, attempt, wait.logged_error)
+            self._failure_log.add(
+                "the database refuses a command", item, attempt, wait.logged_error
+            )
 
     def _keep_in_list(
         self, item: DecodedMessage, row: WaitingCommand, in_list: InList, wait: Wait

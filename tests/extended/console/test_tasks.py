@@ -393,7 +393,7 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
     shop.claim(1)
     shop.report_task_process()
     answer = shop.client.post("/tasks/pause", data={"type": CHARGE}).json()
-    assert answer == {"changed": True, "warning": None}
+    assert answer == {"changed": True}
     assert not shop.client.post("/tasks/pause", data={"type": CHARGE}).json()["changed"]
     shop.claim(2)  # A process that has not heard of the pause gets nothing.
 
