@@ -66,6 +66,18 @@ def content_without_defaults(schema: CommandSchema, command: object) -> dict[str
     return content
 
 
+def paths_at_default(schema: CommandSchema, content: dict[str, Any]) -> list[str]:
+    """Return the paths at which a command's parsed JSON has nothing but the constant default."""
+    defaults = constant_defaults(schema)
+    differing = set()
+    for prefix, members, _ in _walk_objects(schema, content) if defaults else ():
+        for key, value in members.items():
+            default = defaults.get(prefix + key)
+            if default and not default.equals(value):
+                differing.add(prefix + key)
+    return [path for path in defaults if path not in differing]
+
+
 def remove_unknown_fields(schema: CommandSchema, content: dict[str, Any]) -> set[str]:
     """Remove the fields that a schema lacks from a command's parsed JSON; return their paths."""
     paths = set()

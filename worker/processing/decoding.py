@@ -3,7 +3,6 @@
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from functools import cache
 from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
 
@@ -23,7 +22,6 @@ from worker.component import Component
 from worker.definition.entry import Entry
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
-from worker.runtime.logs.logger import log
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.
@@ -205,12 +203,10 @@ class CommandDecoder:
             unknown_paths = remove_unknown_fields(schema, content)
             if not unknown_paths:
                 raise
-            have_defaults = unknown_paths <= message.retry_headers.default_paths
+            are_at_default = unknown_paths <= message.retry_headers.default_paths
             # If a known field is missing too, it may have been renamed, and its value be lost.
-            if not (have_defaults and has_all_fields(schema, content)):
+            if not (are_at_default and has_all_fields(schema, content)):
                 raise UnknownFields(fault.kind, fault.reason, fault.errors) from None
-        for path in unknown_paths:
-            _log_ignored_field_once(type_, path)
         return self._codec.decode(type_, content, version)
 
     def _command_id_field_name(self, message: ReceivedMessage) -> str:
@@ -225,11 +221,6 @@ def too_large_error(size: int, max_bytes: int) -> Undecodable:
 def may_be_known_to_another_release(fault: Undecodable) -> bool:
     """Tell whether a stored command fails because of an unknown type, version or field."""
     return fault.kind == FAILURE_KIND_UNKNOWN_TYPE or isinstance(fault, UnknownFields)
-
-
-@cache
-def _log_ignored_field_once(type_: str, path: str) -> None:
-    log.warning("ignoring a stored field that this release does not know", type=type_, field=path)
 
 
 def _build_undecodable_message(

@@ -29,7 +29,7 @@ from persistence.waiting.kinds import (
     Origin,
 )
 from schemas.base import CommandSchema
-from schemas.defaults import constant_defaults, content_without_defaults
+from schemas.defaults import content_without_defaults, paths_at_default
 from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
@@ -189,7 +189,9 @@ class FollowUpEncoder:
         message_id = str(command_id)
         headers = self._inherited_headers(cause, type_, message_id)
         headers |= encode_headers(origin=origin)
-        headers |= _headers_of_schema(codec.newest_schema(command))
+        schema = codec.newest_schema(command)
+        headers |= _headers_of_schema(schema)
+        headers |= _header_of_defaults(schema, content)
         properties = {
             "type": type_,
             "message_id": message_id,
@@ -297,11 +299,16 @@ def _headers_of_schema(schema: CommandSchema) -> dict[str, Any]:
     """Return the headers that all new stored commands of one class have."""
     headers: dict[str, Any] = {wire.SCHEMA_VERSION_HEADER: schema.version}
     headers |= encode_headers(is_internal=issubclass(schema.message, InternalCommand))
-    if defaults := constant_defaults(schema):
-        paths = json.dumps([*defaults], separators=(",", ":"))
-        text = wire.to_storable_text(paths, wire.MAX_DEFAULTS_HEADER_BYTES)
-        headers |= encode_headers(default_paths=text)
     return headers | encode_headers(attempt=FIRST_ATTEMPT)
+
+
+def _header_of_defaults(schema: CommandSchema, content: dict[str, Any]) -> dict[str, Any]:
+    """List the fields that an older release may ignore, since no value is lost with them."""
+    paths = paths_at_default(schema, content)
+    if not paths:
+        return {}
+    text = json.dumps(paths, separators=(",", ":"))
+    return encode_headers(default_paths=wire.to_storable_text(text, wire.MAX_DEFAULTS_HEADER_BYTES))
 
 
 def _require_unchanged(command: Command, command_id: UUID, read_back: Command, name: str) -> None:

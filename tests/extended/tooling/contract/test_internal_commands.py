@@ -73,7 +73,7 @@ def tone(*fields: Any) -> Any:
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
-        ({}, {"note": (str, "")}, "the older release ignores the field"),
+        ({}, {"note": (str, "")}, "fails if the field has another value"),
         ({}, {"key": (UUID, field(default_factory=uuid4))}, "each attempt of the older release"),
         (
             {"tones": dict[str, list[tone()]]},

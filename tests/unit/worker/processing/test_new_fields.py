@@ -77,13 +77,13 @@ def releases(sqlite):
     ("new_field", "values"),
     [
         (NOTE, {}),
-        (NOTE, {"note": "not the default"}),
+        (NOTE, {"note": ""}),
         (("note", str | None, field(default=None)), {}),
-        (("tags", list[str], field(default_factory=list)), {"tags": ["a"]}),
+        (("tags", list[str], field(default_factory=list)), {}),
         (("tone", part(NOTE) | None, field(default=None)), {}),
     ],
 )
-def test_an_older_release_ignores_a_field_with_a_constant_default(releases, new_field, values):
+def test_an_older_release_ignores_a_field_at_its_constant_default(releases, new_field, values):
     releases.schedule(releases.release(new_field)(bell_id=7, **values))
     assert new_field[0] in json.loads(releases.waiting()[0]["body"])
     releases.release()
@@ -104,9 +104,10 @@ def test_an_older_release_ignores_a_field_with_a_constant_default(releases, new_
 def test_an_older_release_ignores_such_a_field_at_any_depth(releases, kind_of, wrap):
     new_tone, old_tone = part(NOTE), part()
     ring = releases.release(("tones", kind_of(new_tone)))
-    releases.schedule(ring(bell_id=7, tones=wrap(new_tone(440, "new"))))
+    releases.schedule(ring(bell_id=7, tones=wrap(new_tone(440))))
+    releases.schedule(ring(bell_id=8, tones=wrap(new_tone(440, "would be lost"))))
     releases.release(("tones", kind_of(old_tone)))
-    assert releases.run() == {"applied": 1}
+    assert releases.run() == {"applied": 1, "retrying": 1}
     assert releases.rung[0].tones == wrap(old_tone(440))
 
 
@@ -116,8 +117,10 @@ def test_an_older_release_ignores_such_a_field_at_any_depth(releases, kind_of, w
         (("note", str), "required", []),
         (("note", UUID, field(default_factory=uuid4)), UUID(int=1), []),
         (NOTE, "would be lost", [("remark", str, field(default=""))]),
+        (NOTE, "would be lost", []),
+        (("note", list[str], field(default_factory=list)), ["would be lost"], []),
     ],
-    ids=["no default", "a computed default", "renamed"],
+    ids=["no default", "a computed default", "renamed", "another value", "not empty"],
 )
 def test_any_other_unknown_field_fails_the_attempt(releases, stored_field, value, known_fields):
     releases.schedule(releases.release(stored_field)(bell_id=7, note=value))
@@ -137,10 +140,10 @@ def test_any_other_unknown_field_fails_the_attempt(releases, stored_field, value
 def test_a_failed_attempt_of_an_older_release_keeps_many_fields_and_their_paths(releases):
     many = [(f"a_field_with_a_long_name_{number}", int, field(default=0)) for number in range(99)]
     key = ("key", UUID, field(default_factory=uuid4))
-    releases.schedule(releases.release(key, *many, NOTE)(bell_id=7, note="kept"))
+    releases.schedule(releases.release(key, *many, NOTE)(bell_id=7))
     releases.release()
     assert releases.run() == {"retrying": 1}
-    assert json.loads(releases.waiting()[0]["body"])["note"] == "kept"
+    assert json.loads(releases.waiting()[0]["body"])["note"] == ""
     releases.release(key)
     assert releases.run_later() == {"applied": 1}
 
