@@ -356,8 +356,9 @@ class CommandHandler(Generic[A]):
         """Build the result of a command that has nothing to do.
 
         The command counts as applied, with the outcome `CommandAccepted`, and the aggregate keeps
-        its version. As after a rejection, the handler's changes to aggregates and its SQL are
-        undone. The follow-ups and publications that `then` adds to the result are stored.
+        its version. As after a rejection, the handler's changes to aggregates are undone. If its
+        SQL has changed a row, the attempt fails. The follow-ups and publications that `then` adds
+        to the result are stored.
 
         The aggregate does not have to exist. In a list of changes, this one adds only its
         follow-ups, and the first published event of the others is the outcome.

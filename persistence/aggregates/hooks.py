@@ -46,9 +46,12 @@ def find_mapper_hook(mapper: Mapper[Any]) -> str | None:
     return at_write or _find_hook(mapper.class_manager.dispatch, _INSTANCE_EVENTS)
 
 
-def has_load_hook(mapper: Mapper[Any]) -> bool:
-    """Tell whether the project has a hook or a `reconstructor` for the load of an object."""
-    return _find_hook(mapper.class_manager.dispatch, ["load"]) is not None
+def find_building_hooks(mapper: Mapper[Any]) -> list[Any]:
+    """Return the hooks, validators and the `reconstructor` that run while an object is made."""
+    dispatch = mapper.class_manager.dispatch
+    hooks = [_unwrapped(hook) for hook in (*dispatch.init, *dispatch.load, *dispatch.refresh)]
+    validators = [method for method, _ in mapper.validators.values()]
+    return [*hooks, *validators, mapper._reconstructor]
 
 
 def has_own_hook(connection: Connection) -> bool:
@@ -68,7 +71,11 @@ def _find_hook(dispatch: Any, events: Iterable[str]) -> str | None:
 
 
 def _module_of(hook: Any) -> str:
-    if getattr(hook, "__module__", "") == "sqlalchemy.orm.events":  # a wrapper
-        cells = dict(zip(hook.__code__.co_freevars, hook.__closure__, strict=True))
-        hook = cells["fn"].cell_contents
-    return getattr(hook, "__module__", "")
+    return getattr(_unwrapped(hook), "__module__", "")
+
+
+def _unwrapped(hook: Any) -> Any:
+    if getattr(hook, "__module__", "") != "sqlalchemy.orm.events":
+        return hook
+    cells = dict(zip(hook.__code__.co_freevars, hook.__closure__, strict=True))
+    return cells["fn"].cell_contents

@@ -26,7 +26,7 @@ from persistence.aggregates.load_errors import (
 )
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.row_changes import RowChange
-from persistence.aggregates.stray_attributes import StrayAttribute, find_stray_attributes
+from persistence.aggregates.stray_attributes import describe_stray_attribute
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
@@ -265,16 +265,16 @@ class IdentityMap(ABC, Generic[D]):
         """Enclose a flush that writes saved aggregates for good, whichever kind has caused it."""
         return nullcontext()
 
-    def stray_attributes(self) -> list[StrayAttribute]:
-        """Return the undeclared attributes of the aggregates that the current command saved."""
-        found: list[StrayAttribute] = []
+    def refuse_stray_attributes(self) -> None:
+        """Raise if the current command has saved an attribute that would not be stored."""
         for entry in self.touched:
             if entry.is_saved and entry.dto is not None:
-                found += self._find_stray_attributes(entry.dto)
-        return found
+                problem = self._describe_stray_attribute(entry.dto)
+                if problem:
+                    raise AttributeError(problem)
 
-    def _find_stray_attributes(self, dto: D) -> list[StrayAttribute]:
-        return find_stray_attributes(dto)
+    def _describe_stray_attribute(self, dto: D) -> str | None:
+        return describe_stray_attribute(dto)
 
     @property
     def is_undoable(self) -> bool:

@@ -46,7 +46,7 @@ from persistence.aggregates.row_changes import (
     changes_of_object,
     changes_of_relationships,
 )
-from persistence.aggregates.stray_attributes import StrayAttribute, find_stray_attributes
+from persistence.aggregates.stray_attributes import describe_stray_attribute
 from persistence.aggregates.text_fields import convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
@@ -182,9 +182,8 @@ class ObjectsMap(IdentityMap[D]):
         gets_new_row = self._is_foreign and entry.is_recreated
         return instance_state(entry.dto).persistent and not gets_new_row
 
-    def _find_stray_attributes(self, dto: D) -> list[StrayAttribute]:
-        states = orm_states_of_dto_and_children(dto)
-        return [stray for state in states for stray in find_stray_attributes(state.obj())]
+    def _describe_stray_attribute(self, dto: D) -> str | None:
+        return _describe_stray_attribute(dto)
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
@@ -319,7 +318,16 @@ def load_dtos_with_child_objects(
 
 def _dto_may_differ_from_stored_row(dto: Any) -> bool:
     """Tell whether a DTO or one of its child objects may differ from its stored row."""
-    return _is_modified(dto) or _has_untracked_attributes(dto)
+    if _is_modified(dto) or _has_untracked_attributes(dto):
+        return True
+    return _describe_stray_attribute(dto) is not None  # The next command must not fail for it.
+
+
+def _describe_stray_attribute(dto: Any) -> str | None:
+    for state in orm_states_of_dto_and_children(dto):
+        if problem := describe_stray_attribute(state.obj()):
+            return problem
+    return None
 
 
 def _is_modified(dto: Any) -> bool:

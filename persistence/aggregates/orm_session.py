@@ -1,7 +1,9 @@
 """The SQLAlchemy session of a segment, which notes what each command does with it."""
 
 import re
+import sqlite3
 from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial, wraps
 from typing import Any
@@ -18,6 +20,7 @@ from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.own_writes import OwnWrites
 from persistence.engine import control_statements
 from persistence.engine.bulk import check_affected_row_count
+from persistence.engine.commit_guard import CommitGuard
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
 from persistence.engine.refused_values import mark_refusing_column
@@ -46,7 +49,6 @@ class SessionUse:
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
         is_flushed_early: Its SQL has needed a flush, which has written unfinished changes.
-        has_run_commit: It has run the text COMMIT.
     """
 
     statements: set[Statement] = field(default_factory=set)
@@ -57,7 +59,6 @@ class SessionUse:
     has_failed: bool = False
     uses_objects: bool = False
     is_flushed_early: bool = False
-    has_run_commit: bool = False
 
 
 def _discarding(method: Callable[..., None]) -> Any:
@@ -79,10 +80,11 @@ class UnitOfWorkSession(Session):
         identity_maps: A live view of its identity maps.
         aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
         held_locks: The DTO classes and ids of the aggregates that were locked before the batch's
-            first command. The session empties this set if the project may have committed.
+            first command. The session empties this set when it lends its connection.
 
     Attributes:
         shared_transaction: The transaction of the batch.
+        guard: Keeps the project from ending that transaction.
         delayed: The project's rows and objects that are not written yet.
         use: What the running command has done with the session.
         has_lent_connection: The project has got the connection, and may use its driver unseen.
@@ -99,10 +101,12 @@ class UnitOfWorkSession(Session):
             autoflush=False, expire_on_commit=False, join_transaction_mode="rollback_only"
         )
         self.shared_transaction = transaction
+        self.guard = CommitGuard(transaction, lambda: self._flushing)
         self.aggregate_classes = aggregate_classes
         self._held_locks = held_locks
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
+        self._cursor_of_sqlalchemy: object = None  # while it executes a statement
         self._has_run_write = False
         self.use = SessionUse()
         self.has_lent_connection = False
@@ -121,15 +125,9 @@ class UnitOfWorkSession(Session):
         # No identity map knows what happens to a DTO that a query has returned.
         return self.use.uses_objects and bool(self.dirty or self.new or self.deleted)
 
-    @property
-    def has_committed(self) -> bool:
-        """Whether the project has committed the batch's transaction behind the session's back."""
-        return self.use.has_run_commit or self.shared_transaction.was_ended
-
     def holds_lock(self, dto_class: type, aggregate_id: AggregateId) -> bool:
         """Tell whether an aggregate is sure to be locked."""
-        is_noted = (dto_class, aggregate_id) in self._held_locks
-        return is_noted and not self.shared_transaction.was_ended
+        return (dto_class, aggregate_id) in self._held_locks
 
     def has_command_written(self) -> bool:
         """Tell whether the running command has changed a row, or is about to."""
@@ -173,6 +171,8 @@ class UnitOfWorkSession(Session):
         if self._connection_in_use is None:
             self._connection_in_use = self.shared_transaction.connection
             self.shared_transaction.intercept_statements(self._run_statement)
+            if not self.shared_transaction.is_watched:  # An application service has its own guards.
+                self.guard.guard_methods()
         return self._connection_in_use
 
     def get(self, *arguments: Any, **options: Any) -> Any:
@@ -182,10 +182,33 @@ class UnitOfWorkSession(Session):
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
-        self.has_lent_connection = True
         self._held_locks.clear()
         self.delayed.write_rows()
-        return super().connection(*arguments, **options)
+        connection = super().connection(*arguments, **options)
+        if not self.has_lent_connection:
+            self.has_lent_connection = True
+            self._watch_driver()
+        return connection
+
+    def _watch_driver(self) -> None:
+        """See also the statements that the project runs without SQLAlchemy."""
+        with closing(self.shared_transaction.driver.cursor()) as cursor:
+            driver = cursor.connection  # the real one, also in a sandbox
+        if isinstance(driver, sqlite3.Connection):
+            self.guard.guard_sqlite(driver, lambda _: self._note_statement_of_sqlite(driver))
+        else:
+            self.guard.guard_psycopg(driver, self._run_statement_of_psycopg)
+
+    def _note_statement_of_sqlite(self, driver: sqlite3.Connection) -> None:
+        if self._cursor_of_sqlalchemy is None and not self.delayed.is_writing:
+            self.use.writes.begin_sqlite_statement(driver)
+
+    def _run_statement_of_psycopg(self, sql: str, cursor: Any, execute: Callable[[], None]) -> None:
+        if cursor is self._cursor_of_sqlalchemy or self.delayed.is_writing:
+            execute()
+        else:
+            self.guard.check_sql(sql)
+            self._run_text(sql, execute, cursor)
 
     def add(self, instance: object, *arguments: Any, **options: Any) -> None:
         if not self.delayed.is_writing:
@@ -259,7 +282,9 @@ class UnitOfWorkSession(Session):
             self._refuse_use()
 
     def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
-        """Run a statement of the transaction, also one that does not pass the session."""
+        """Run a statement of SQLAlchemy, also one that does not pass the session."""
+        if self.has_lent_connection:
+            execute = partial(self._execute_as_sqlalchemy, execute, context.cursor)
         control_statements.refuse_session_wide_setting(sql)
         self.use.writes.end_statement()
         savepoint = _SAVEPOINT_PATTERN.match(sql)
@@ -282,21 +307,33 @@ class UnitOfWorkSession(Session):
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)
 
+    def _execute_as_sqlalchemy(self, execute: Callable[[], None], cursor: object) -> None:
+        self._cursor_of_sqlalchemy = cursor
+        try:
+            execute()
+        finally:
+            self._cursor_of_sqlalchemy = None
+
+    def _run_text(self, sql: str, execute: Callable[[], None], cursor: Any) -> None:
+        # Without a savepoint, a command that turns out to be unchanged is repeated with one.
+        if self.in_nested_transaction():
+            self.use.writes.run_text(sql, execute, cursor)
+        else:
+            self.use.writes.run(execute, cursor)
+
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
         statement = describe(context.compiled)
         if statement is None or context.compiled.schema_translate_map:
             self.use.has_unknown_sql = True
-            if control_statements.commits(context.statement):
-                self.use.has_run_commit = True
-                self._held_locks.clear()
         else:
             self.use.statements.add(statement)
         if statement is None or statement.target:
             self.require_active()
+            self.guard.check_sql(context.statement)
             self.delayed.before_write()
             self._has_run_write = True
             if not self._flushing:  # A flush also writes aggregates.
-                execute = partial(self.use.writes.run, execute, context.cursor)
+                execute = partial(self._run_text, context.statement, execute, context.cursor)
         else:
             self.delayed.before_read(context.compiled.string)
             self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)

@@ -1,17 +1,38 @@
 """Tells whether a command has changed rows by its own SQL, and not by a repository."""
 
+import re
 import sqlite3
 from collections.abc import Callable
-from typing import Any
+from typing import Any, LiteralString
+from weakref import WeakKeyDictionary
 
-_WRITE_STATUSES = ("INSERT", "UPDATE", "DELETE", "MERGE")
+import psycopg
+from psycopg.rows import scalar_row
+
+_WRITE_STATUSES = ("INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE")
+_PLAIN_WRITE_PATTERN = re.compile(r"\s*(insert|update|delete|merge)\b[^;]*;?\s*")
+_WORD_PATTERN = re.compile(r"\w+")
+_WORDS_OF_WRITES = ("insert", "set", "delete", "do")
+
+# PostgreSQL also counts rows that were rolled back. So a function that catches errors is left out:
+# it may have tried an insert only to learn that the row exists.
+_SELECT_WRITING_FUNCTIONS = r"""
+    SELECT array_agg(lower(proname))
+    FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language AS language ON language.oid = prolang
+    WHERE provolatile = 'v' AND lanname NOT IN ('c', 'internal') AND prosrc !~* 'exception\s+when'
+"""
+_COUNT_CHANGED_ROWS = """
+    SELECT sum(pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid)
+        + pg_stat_get_xact_tuples_deleted(oid))
+    FROM pg_catalog.pg_class
+    WHERE relkind = 'r' AND relpersistence <> 't' AND relnamespace <> 'pg_catalog'::regnamespace
+"""
+
+_writing_words = WeakKeyDictionary[psycopg.Connection[Any], set[str]]()
 
 
 class OwnWrites:
-    """Follows the statements and savepoints of one command.
-
-    On PostgreSQL, it misses a write inside a query, as by a function.
-    """
+    """Follows the statements and savepoints of one command."""
 
     def __init__(self) -> None:
         self._has_changed_rows = False
@@ -31,8 +52,24 @@ class OwnWrites:
             self._sqlite = cursor.connection  # not after an error: its triggers' rows are gone
             return
         execute()
-        if cursor.rowcount > 0 and (cursor.statusmessage or "").startswith(_WRITE_STATUSES):
+        if cursor.rowcount and (cursor.statusmessage or "").startswith(_WRITE_STATUSES):
             self.note_change()
+
+    def run_text(self, sql: str, execute: Callable[[], None], cursor: Any) -> None:
+        """Do the same, and also find a write that PostgreSQL's answer hides, as in a function."""
+        if self._has_changed_rows or not _may_hide_write(sql, cursor.connection):
+            self.run(execute, cursor)
+            return
+        earlier_count = _ask(cursor.connection, _COUNT_CHANGED_ROWS)
+        self.run(execute, cursor)
+        if _ask(cursor.connection, _COUNT_CHANGED_ROWS) != earlier_count:
+            self.note_change()
+
+    def begin_sqlite_statement(self, connection: sqlite3.Connection) -> None:
+        """Follow a statement that the project runs on the driver."""
+        if self._sqlite is None:
+            self._sqlite = connection
+            self._sqlite_change_count = connection.total_changes
 
     def end_statement(self) -> None:
         """Look at the last statement. With RETURNING, SQLite counts its rows once they are read."""
@@ -48,3 +85,19 @@ class OwnWrites:
 
     def note_rollback(self, name: str) -> None:
         self._has_changed_rows = self._before_savepoint.get(name, False)
+
+
+def _may_hide_write(sql: str, connection: Any) -> bool:
+    """Tell whether a statement is worth the two round trips that count its rows."""
+    sql = sql.lower()
+    if isinstance(connection, sqlite3.Connection) or _PLAIN_WRITE_PATTERN.fullmatch(sql):
+        return False
+    if connection not in _writing_words:
+        functions = _ask(connection, _SELECT_WRITING_FUNCTIONS) or ()
+        _writing_words[connection] = {*functions, *_WORDS_OF_WRITES}
+    return not _writing_words[connection].isdisjoint(_WORD_PATTERN.findall(sql))
+
+
+def _ask(connection: psycopg.Connection[Any], query: LiteralString) -> Any:
+    with psycopg.Cursor(connection, row_factory=scalar_row) as cursor:
+        return cursor.execute(query).fetchone()

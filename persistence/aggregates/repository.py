@@ -17,6 +17,7 @@ from persistence.aggregates.load_errors import (
     as_load_error,
     table_name_of_mapped_class,
 )
+from persistence.aggregates.stray_attributes import refuse_fields_beside_dto
 
 A = TypeVar("A", bound=Any)
 
@@ -66,7 +67,9 @@ class ORMRepository(Repository[A]):
         return self._identity_map.version(aggregate_id)
 
     def save(self, aggregate: A, events: Sequence[Event]) -> None:
-        self._identity_map.put(aggregate.dto, events)
+        dto = aggregate.dto
+        refuse_fields_beside_dto(aggregate, dto)
+        self._identity_map.put(dto, events)
 
     def now(self) -> datetime:
         return self._clock() if self._clock else super().now()

@@ -26,7 +26,6 @@ from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_c
 from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
-from persistence.aggregates.stray_attributes import StrayAttribute
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
@@ -234,22 +233,23 @@ class Segment:
         return _Command(self._end_command, self._undo_command_in_memory)
 
     def discard_command(self) -> None:
-        """Have the running command undone when its block ends."""
+        """Have the running command undone when its block ends, since it is `unchanged()`."""
+        if self._session and self._session.has_command_written():
+            raise TypeError(
+                "The handler has written to the database, and returned `unchanged()`, which would"
+                " undo the write. To keep it, return `self.saved(aggregate, event)`. Otherwise"
+                " return before the write."
+            )
         self._is_discarded = True
 
-    def stray_attributes(self) -> list[StrayAttribute]:
-        """Return the undeclared attributes of the aggregates that the running command saved."""
-        found: list[StrayAttribute] = []
+    def refuse_stray_attributes(self) -> None:
+        """Raise if the running command has saved an attribute that would not be stored."""
         for identity_map in self._active_maps:
-            found += identity_map.stray_attributes()
-        return found
+            identity_map.refuse_stray_attributes()
 
-    def has_command_written(self) -> bool:
-        """Tell whether the running command has changed rows other than by a repository."""
-        return self._session is not None and self._session.has_command_written()
-
-    def has_command_committed(self) -> bool:
-        return self._session is not None and self._session.has_committed
+    def raise_if_commit_was_refused(self) -> None:
+        if self._session:
+            self._session.guard.raise_if_refused()
 
     def _examine_command(self) -> None:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""

@@ -1,12 +1,13 @@
 """The session of an application service, and the savepoint that stands for its transaction."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, NoReturn
 
 from sqlalchemy import Connection, NestedTransaction
 from sqlalchemy.orm import Session, SessionTransaction
 
+from persistence.engine.commit_guard import replacing_attributes
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
 from persistence.engine.row_buffer import RowBuffer
@@ -95,8 +96,8 @@ class ServiceSession(Session):
         """Have the connection, and that of the driver, commit and roll back as the session does."""
         guards = {"commit": self.commit, "rollback": self.rollback}
         with (
-            _replacing_methods(self._connection, {**guards, "close": self.close}),
-            _replacing_methods(self._shared.driver, guards),
+            replacing_attributes(self._connection, {**guards, "close": self.close}),
+            replacing_attributes(self._shared.driver, guards),
         ):
             yield
 
@@ -163,14 +164,3 @@ class ServiceSession(Session):
 
 def _rollback_to(savepoint: NestedTransaction) -> str:
     return f"ROLLBACK TO SAVEPOINT {savepoint._savepoint}"
-
-
-@contextmanager
-def _replacing_methods(target: object, methods: Mapping[str, Callable[[], None]]) -> Iterator[None]:
-    attributes = vars(target)
-    attributes.update(methods)
-    try:
-        yield
-    finally:
-        for name in methods:
-            del attributes[name]

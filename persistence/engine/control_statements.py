@@ -9,12 +9,12 @@ _BEGIN_OR_END_PATTERN = re.compile(
     r"\s*(BEGIN|COMMIT|END|ABORT|(START|PREPARE)\s+TRANSACTION|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b",
     re.IGNORECASE,
 )
-_COMMIT_PATTERN = re.compile(r"\s*(COMMIT|END)\b", re.IGNORECASE)
 _COMMENT_OR_QUOTE_PATTERN = re.compile(
     r"""
     --[^\n]* | /\*.*?\*/
     | \b[eE]'(?:[^'\\]|\\.|'')*' | '[^']*' | "[^"]*"
     | (?<!\w)(\$\w*\$).*?\1
+    | (?i:\b(?:TRIGGER\b[^;$]*\bBEGIN|BEGIN\s+ATOMIC)\b.*?;\s*END\b)  # a body without quotes
     """,
     re.DOTALL | re.VERBOSE,
 )
@@ -30,10 +30,6 @@ def refuse_session_wide_setting(sql: str) -> None:
 
 def begins_or_ends_transaction(statement: str) -> bool:
     return _BEGIN_OR_END_PATTERN.match(statement) is not None
-
-
-def commits(sql: str) -> bool:
-    return any(map(_COMMIT_PATTERN.match, split_statements(sql)))
 
 
 def split_statements(sql: str) -> list[str]:

@@ -464,6 +464,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         self.is_postgresql = database.is_postgresql
         self._connection: sa.Connection | None = None
         self._root: sa.RootTransaction | None = None
+        self._guards: ExitStack | None = None
 
     def __exit__(self, *error: object) -> None:
         self.close()
@@ -489,6 +490,20 @@ class Transaction(AbstractContextManager["Transaction"]):
 
     def stop_intercepting(self) -> None:
         self.connection.execution_options(interceptor=None)
+        self._lift_guards()
+
+    def add_guard(self, guard: AbstractContextManager[None]) -> None:
+        """Enter a context until `stop_intercepting`, `commit` or `close`."""
+        self._guards = self._guards or ExitStack()
+        self._guards.enter_context(guard)
+
+    def _lift_guards(self) -> None:
+        if self._guards:
+            self._guards.close()
+
+    @property
+    def is_watched(self) -> bool:
+        return _watcher_of(self.connection) is not None
 
     @contextmanager
     def watched_by(self, watcher: Watcher) -> Iterator[None]:
@@ -551,6 +566,7 @@ class Transaction(AbstractContextManager["Transaction"]):
             self.driver.note_short_lock_timeout()
 
     def commit(self) -> None:
+        self._lift_guards()
         try:
             self.connection.commit()
         # After a deferred constraint has failed, SQLite keeps the transaction open.
@@ -560,6 +576,7 @@ class Transaction(AbstractContextManager["Transaction"]):
 
     def close(self) -> None:
         """Roll back uncommitted work and release the connection. Discard it if that fails."""
+        self._lift_guards()
         connection = self._connection
         self._connection = None
         self._root = None

@@ -102,14 +102,16 @@ def meddling_world(kind: Aggregate, backend: Backend) -> World:
     return World(Facade(meddling, backend))
 
 
-@pytest.mark.parametrize("way", ["unchanged", "reject"])
-def test_unchanged_and_a_rejection_undo_sql(meddling_world: World, way: str, recwarn) -> None:
-    meddling_world.handle(Tinker(timer_id=meddling_world.id, way=way))
-    is_warned = any("That undoes the write" in str(each.message) for each in recwarn)
-    assert is_warned == (way == "unchanged")
-    assert (meddling_world.error is None) == (way == "unchanged")
+def test_a_rejection_undoes_sql(meddling_world: World) -> None:
+    meddling_world.handle(Tinker(timer_id=meddling_world.id, way="reject"))
+    assert isinstance(meddling_world.error, DomainError)
     with pytest.raises(NotFound):
         meddling_world.view(of="ticket")
+
+
+def test_a_handler_that_writes_cannot_return_unchanged(meddling_world: World) -> None:
+    with pytest.raises(TypeError, match="has written to the database, and returned"):
+        meddling_world.handle(Tinker(timer_id=meddling_world.id, way="unchanged"))
 
 
 def test_a_handler_that_saves_cannot_return_unchanged(meddling_world: World) -> None:

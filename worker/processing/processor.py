@@ -28,7 +28,6 @@ from worker.processing.locks.lock_policy import (
 )
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.locks.service_locks import split_at_limit
-from worker.processing.mistakes import MistakeReporter
 from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
 from worker.processing.transaction import (
@@ -56,7 +55,6 @@ class Processor:
         component: The component whose commands these are.
         activity: Where other threads see what the process is doing.
         heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
-        mistakes: Gets the warnings about the project's code.
 
     Attributes:
         locked_commands: What is known of the commands that wait for locks.
@@ -69,7 +67,6 @@ class Processor:
         component: Component,
         activity: Activity | None = None,
         heartbeat: Heartbeat = noop_heartbeat,
-        mistakes: MistakeReporter | None = None,
     ) -> None:
         self._component = component
         self._settings = component.settings
@@ -83,7 +80,6 @@ class Processor:
             component,
             self._activity,
             heartbeat,
-            mistakes or MistakeReporter(),
             Planner(component.definition.service_commands),
             Catalogue(dto_classes, component.definition.harmless_triggers),
             self.locked_commands,

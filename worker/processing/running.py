@@ -24,14 +24,9 @@ from persistence.outbox.publications import EncodedPublication
 from persistence.stored_messages import OutgoingMessage
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
-from worker.definition.advice import Advice
 from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
-from worker.processing import (
-    attempts,
-    mistakes,
-    ownership,
-)
+from worker.processing import attempts, ownership
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
 from worker.processing.decoding import (
     DecodedMessage,
@@ -83,7 +78,6 @@ class Runner:
     """Runs the commands of one batch.
 
     Attributes:
-        advices: The warnings about the project's code, to report once the batch is committed.
         left_to_other_shards: How many commands of each schedule were skipped for their owners.
     """
 
@@ -108,7 +102,6 @@ class Runner:
         self._private_kinds = component.definition.private_kinds
         self._guard = ProjectCodeGuard()
         self._has_unchecked_follow_ups = False
-        self.advices: list[Advice] = []
         self.left_to_other_shards = Counter[str]()
 
     def run(
@@ -157,20 +150,22 @@ class Runner:
         """
         if expected_version is not None:
             self._require_version(command, expected_version)
-        batch = self._batch
+        segment = self._batch.segment
         # The command is undone if anything in the block raises, also the encoding of its events.
-        with batch.segment.command(partial(self._context_of, item)), self._guard:
-            events = self._dispatcher.handle(command)  # The project's handler runs here.
+        with segment.command(partial(self._context_of, item)), self._guard:
+            try:
+                events = self._dispatcher.handle(command)  # The project's handler runs here.
+            finally:
+                segment.raise_if_commit_was_refused()
+            segment.refuse_stray_attributes()
             version = self._dispatcher.version(command)
-            saved = batch.segment.saved_events
+            saved = segment.saved_events
             ownership.require_own_changes(self._component, saved)
             consequences = self._collect_consequences(command, item.message, saved)
-            is_unchanged = type(events[0]) is CommandAccepted
-            self._note_mistakes(item.message, is_unchanged=is_unchanged)
-            if not is_unchanged:
+            if type(events[0]) is not CommandAccepted:
                 return self._encode(command, item.message, events, saved, version, consequences)
             _require_nothing_saved(saved)
-            batch.segment.discard_command()
+            segment.discard_command()
         return _Handled(events, self._dispatcher.version(command), consequences)
 
     def _run_service(
@@ -238,15 +233,6 @@ class Runner:
         if self._observer:
             self._observer.applied(handled.events)
         return outcome, details
-
-    def _note_mistakes(self, message: ReceivedMessage, *, is_unchanged: bool) -> None:
-        segment = self._batch.segment
-        for stray in segment.stray_attributes():
-            self.advices.append(mistakes.stray_attribute(stray))
-        if is_unchanged and segment.has_command_written():
-            self.advices.append(mistakes.undone_write(message.type))
-        if segment.has_command_committed():
-            self.advices.append(mistakes.early_commit(message.type))
 
     def _require_version(self, command: Command, expected_version: int) -> None:
         version = self._dispatcher.version(command)

@@ -38,7 +38,6 @@ from worker.processing.locks.lock_policy import (
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.log_lines import FailureLog, command_log_line
-from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recorder import Observer, Recorder
 from worker.processing.repetition import Plan, Planner, Segmenter
@@ -144,7 +143,6 @@ class Shared:
     component: Component
     activity: Activity
     heartbeat: Heartbeat
-    mistakes: MistakeReporter
     planner: Planner
     catalogue: Catalogue
     locked_commands: LockedCommands
@@ -442,7 +440,6 @@ class BatchTransaction:
         """Write the log lines and warnings that had to wait for the commit."""
         failure_log = written.failure_log
         failure_log.write()
-        self._shared.mistakes.report(written.settlement.runner.advices)
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in self._batch.lost_parts:

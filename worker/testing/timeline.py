@@ -25,7 +25,6 @@ from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT
 from worker.processing.incoming import message_from_row, open_reader, with_row
-from worker.processing.mistakes import MistakeReporter
 from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
 from worker.settings import TeamSettings, read_settings
@@ -72,7 +71,6 @@ class Timeline:
         self.incoming_ids: set[UUID | None] = set()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
-        self._mistakes = MistakeReporter(show_warnings)
         self._lock = RLock()  # A web server under test may send from several threads.
 
     @cached_property
@@ -82,7 +80,7 @@ class Timeline:
         return component
 
     def create_processor(self) -> Processor:
-        return Processor(self.component, mistakes=self._mistakes)
+        return Processor(self.component)
 
     @cached_property
     def decoder(self) -> CommandDecoder:

@@ -246,7 +246,7 @@ def test_the_next_command_cannot_hide(database, wrong, right, schema):
 
 
 def test_the_next_command_gets_no_attribute_without_a_column(database):
-    check(database, Program([cart(assign(memo=1)), cart(show("memo"))]), [OK, ["None"]])
+    check(database, Program([cart(assign(_memo=1)), cart(show("_memo"))]), [OK, ["None"]])
 
 
 @on_both

@@ -118,7 +118,7 @@ def test_rows_are_undone_in_memory_also_after_a_read_has_written_earlier_ones(ha
         Script(inserts(id=3), is_unchanged=True),
         Script(count(receipts)),
     )
-    assert statuses == ["applied", "rejected", "applied", "applied"]
+    assert statuses == ["applied", "rejected", "failed", "applied"]
     assert (harness.column(receipts.c.id), harness.column(tills.c.total)) == ([1], [3])
     assert harness.runs == 4
 

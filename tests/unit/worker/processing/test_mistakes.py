@@ -1,16 +1,21 @@
-"""A mistake that fails no command gets one warning, and a right command gets none."""
+"""A mistake that would store a wrong result fails its command, and no other."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 
 import pytest
-from sqlalchemy import Column, Integer, MetaData, Table, event, select, text
-from sqlalchemy.orm import reconstructor, registry
-from structlog.testing import capture_logs
+from sqlalchemy import Column, Integer, MetaData, Table, event, func, select, text
+from sqlalchemy.orm import Session, reconstructor, registry, validates
 
+from domain import AggregateRoot
 from persistence import ValueObject
-from persistence.aggregates.stray_attributes import find_stray_attributes
+from persistence.aggregates.stray_attributes import (
+    describe_stray_attribute,
+    refuse_fields_beside_dto,
+)
 from tests.support.databases import on_both, sqlite_by_default
+from tests.support.own_sql import Refused
 from tests.support.program_model import Receipt, ledger, receipts
 from tests.support.program_steps import (
     RAISE_AMOUNTS,
@@ -21,6 +26,7 @@ from tests.support.program_steps import (
     delete,
     execute,
     flush,
+    function,
     in_savepoint,
     insert,
     insert_by_statement,
@@ -28,49 +34,52 @@ from tests.support.program_steps import (
     reject,
     unchanged,
 )
-from tests.support.programs import FAILED, OK, Program, Runner, cart, kiosk
+from tests.support.programs import FAILED, OK, REJECTED, Program, Runner, cart, kiosk
 
 __all__ = ["sqlite_by_default"]
 
 
-def run(database, *batch, mapping="plain"):
-    """Return the result of a batch, and the warnings in the log."""
-    program = Program(batch, mapping=mapping)
+def run(database, *batch, **options):
+    program = Program(batch, **options)
     runner = Runner(database)
     try:
         runner.schema.create(program)
-        with capture_logs() as logs:
-            result = runner.in_batches(program)
+        return runner.in_batches(program)
     finally:
         runner.close()
-    return result, [line["event"] for line in logs if line["log_level"] == "warning"]
 
 
-@pytest.mark.parametrize("mapping", ["plain", "lines"])
+@pytest.mark.parametrize("mapping", ["plain", "lines", "composite"])
 @pytest.mark.parametrize(
     "command",
     [cart(assign(seet=1)), cart(assign(seet=1), id=3), cart(listener=[assign(seet=1)])],
     ids=["stored", "new", "by a listener"],
 )
-def test_an_attribute_without_a_field_is_named_once(database, mapping, command):
-    result, (warning,) = run(database, command, command, mapping=mapping)
-    assert result.outcomes == [OK, OK]
-    assert "program_model.DTO has no field `seet`" in warning
-    assert "Did you mean `seat`?" in warning
+def test_an_attribute_without_a_field_is_refused(database, mapping, command):
+    result = run(database, cart(), command, cart(), mapping=mapping)
+    assert result.outcomes == [OK, FAILED, OK]
+    assert "program_model.DTO has no field `seet`" in result.failures[0]
+    assert "Did you mean `seat`?" in result.failures[0]
 
 
-def test_a_composite_does_not_weaken_the_check(database):
-    _, (warning,) = run(database, cart(assign(visitor=1)), mapping="composite")
-    assert "no field `visitor`" in warning
-    assert "`version`" not in warning
+@pytest.mark.parametrize("mapping", ["plain", "lines"])
+@pytest.mark.parametrize(
+    "ending", [[], [reject()], [unchanged()]], ids=["saved", "rejected", "same"]
+)
+def test_an_attribute_that_was_not_saved_fails_no_later_command(database, mapping, ending):
+    def mistype(scope):
+        scope.runner.cart_entry.repository(scope.unit).get(1).dto.seet = 1
+
+    result = run(database, kiosk(mistype, *ending), cart(), mapping=mapping)
+    assert FAILED not in result.outcomes
 
 
-def test_an_attribute_of_a_child_object_is_named(database):
+def test_an_attribute_of_a_child_object_is_refused(database):
     def mistype(scope):
         scope.dto.lines[0].cuont = 2
 
-    _, (warning,) = run(database, cart(add_line("tea"), mistype), mapping="lines")
-    assert "Line has no field `cuont`" in warning
+    result = run(database, cart(add_line("tea"), mistype), mapping="lines")
+    assert "Line has no field `cuont`" in result.failures[0]
 
 
 @dataclass
@@ -120,36 +129,114 @@ class Hooked:
     amount: int = 0
 
 
+@dataclass
+class Validated:
+    id: int
+    amount: int = 0
+
+    @validates("id")
+    def note(self, _, value):
+        self.events = []
+        return value
+
+
+@dataclass
+class Helped:
+    id: int
+    amount: int = 0
+
+    def __post_init__(self):
+        self._prepare()
+
+    def _prepare(self):
+        add_events(self)
+
+
+def add_events(target):
+    target.events = []
+
+
+@dataclass
+class Inheriting(Helped):
+    pass
+
+
+class Handwritten:
+    def __init__(self, id):
+        self.id = id
+        self.events = []
+
+
+@dataclass
+class Dynamic:
+    id: int
+    amount: int = 0
+
+    def __post_init__(self):
+        for currency in ("eur", "usd"):
+            setattr(self, f"in_{currency}", 0)
+
+
+BUILDING = [Computed, Reconstructed, Hooked, Validated, Inheriting, Handwritten]
 mappers = registry()
-for cls, *columns in [
-    (Customer, Column("delivery", ValueObject(Delivery | None))),
-    (Computed,),
-    (Reconstructed,),
-    (Hooked,),
-]:
+for cls in (Customer, Dynamic, *BUILDING):
+    column = Column("amount", Integer)
+    if cls is Customer:
+        column = Column("delivery", ValueObject(Delivery | None))
     key = Column("id", Integer, primary_key=True)
-    mappers.map_imperatively(cls, Table(cls.__name__, MetaData(), key, *columns))
-event.listen(Hooked, "load", lambda target, _: setattr(target, "events", []))
+    mappers.map_imperatively(cls, Table(cls.__name__, MetaData(), key, column))
+event.listen(Hooked, "load", lambda target, _: add_events(target))
 
 
 def test_an_attribute_of_a_value_object_is_found():
     address = Address()
     address.stret = "High Street"
-    customer = Customer(1, Delivery({"home": [None, address]}))
-    assert find_stray_attributes(customer) == [(Address, "stret", "street")]
+    problem = describe_stray_attribute(Customer(1, Delivery({"home": [None, address]})))
+    assert "Address has no field `stret`" in problem
+    assert "Did you mean `street`?" in problem
 
 
 def test_what_a_class_declares_or_hides_is_left_alone():
     customer = Customer(1)
     customer.limit = customer.unstored = customer._memo = len(customer.label)
-    assert find_stray_attributes(customer) == []
+    assert describe_stray_attribute(customer) is None
 
 
-@pytest.mark.parametrize("cls", [Computed, Reconstructed, Hooked])
-def test_a_class_that_computes_attributes_is_warned_only_of_a_near_miss(cls):
+@pytest.mark.parametrize("cls", BUILDING)
+def test_only_what_a_class_sets_while_it_is_built_or_loaded_is_left_alone(cls):
     instance = cls(1)
-    instance.events = instance.amount_eur = instance.amont = 2
-    assert find_stray_attributes(instance) == [(cls, "amont", "amount")]
+    instance.events = ["ordered"]
+    assert describe_stray_attribute(instance) is None
+    instance.visitor = "Ann"
+    assert "no field `visitor`" in describe_stray_attribute(instance)
+
+
+def test_a_class_that_computes_names_is_refused_only_a_near_miss():
+    instance = Dynamic(1)
+    assert describe_stray_attribute(instance) is None
+    instance.amont = 2
+    assert "no field `amont`" in describe_stray_attribute(instance)
+
+
+def test_a_field_that_is_assigned_to_the_aggregate_is_refused():
+    aggregate = AggregateRoot(Computed(1))
+    aggregate.notes = []
+    aggregate.amount = 0
+    refuse_fields_beside_dto(aggregate, aggregate.dto)
+    aggregate.amount = 5
+    with pytest.raises(AttributeError, match=r"Assign the value to `self\.dto\.amount`"):
+        refuse_fields_beside_dto(aggregate, aggregate.dto)
+
+
+def with_connection(action):
+    def step(scope):
+        action(scope.unit.session.connection())
+
+    return step
+
+
+def by_cursor(sql):
+    return with_connection(lambda connection: connection.connection.cursor().execute(sql))
 
 
 def returning(statement):
@@ -169,6 +256,7 @@ UNDONE_WRITES = {
     "a deleted object": [delete(Receipt, 1)],
     "in a savepoint": [in_savepoint(ENTRY)],
     "before an undone savepoint": [ENTRY, in_savepoint(reject())],
+    "the driver": [by_cursor("DELETE FROM receipts")],
 }
 NO_WRITES = {
     "a conflict": [execute(text("INSERT INTO receipts (id) VALUES (1) ON CONFLICT DO NOTHING"))],
@@ -178,37 +266,139 @@ NO_WRITES = {
     "a refused row": [in_savepoint(insert(receipts, id=1))],
     "a refused object": [in_savepoint(add(Receipt, id=3, amount=-1))],
     "a flushed aggregate": [flush()],
+    "the driver": [by_cursor("DELETE FROM receipts WHERE id = 9"), flush()],
 }
 
 
 @on_both
 @pytest.mark.parametrize("steps", UNDONE_WRITES.values(), ids=UNDONE_WRITES)
-def test_a_write_that_unchanged_undoes_is_named_once(database, steps):
-    command = cart(*steps, unchanged())
-    result, (warning,) = run(database, command, command)
-    assert FAILED not in result.outcomes
-    assert "cart.Use0 has written to the database, and returned `unchanged()`" in warning
-    assert "`saved(" in warning
+def test_unchanged_is_refused_after_a_write(database, steps):
+    result = run(database, cart(), cart(*steps, unchanged()), cart())
+    assert result.outcomes == [OK, FAILED, OK]
+    assert "has written to the database, and returned `unchanged()`" in result.failures[0]
+    assert "`self.saved(" in result.failures[0]
+
+
+TRY_INSERT = (
+    "INSERT INTO receipts (id) VALUES (1); RETURN 1; EXCEPTION WHEN unique_violation THEN RETURN 0"
+)
+FUNCTIONS = (
+    function("book(n integer)", "UPDATE receipts SET amount = 0 WHERE id = n; RETURN n", ""),
+    function("try_insert()", TRY_INSERT, ""),
+)
+DELETE_IN_CTE = "WITH gone AS (DELETE FROM receipts WHERE id = {} RETURNING id) SELECT * FROM gone"
+
+
+@pytest.mark.parametrize(
+    ("step", "is_write"),
+    [
+        (execute(select(func.book(1))), True),
+        (execute(select(func.book(9))), False),
+        (by_cursor("SELECT book(1)"), True),
+        (execute(text(DELETE_IN_CTE.format(1))), True),
+        (execute(text(DELETE_IN_CTE.format(9))), False),
+        (execute(text("DO $$ BEGIN PERFORM book(1); END $$")), True),
+        (execute(text("SELECT 1; DELETE FROM receipts")), True),
+        (execute(text("TRUNCATE ledger")), True),
+        (execute(text("SELECT id FROM receipts FOR UPDATE")), False),
+        (execute(select(func.try_insert())), False),
+    ],
+)
+def test_a_write_inside_a_query_counts_if_it_has_changed_a_row(postgresql, step, is_write):
+    result = run(postgresql, cart(), cart(step, unchanged()), schema=FUNCTIONS)
+    assert (FAILED in result.outcomes) is is_write
 
 
 def test_a_result_need_not_be_read_to_its_end(database):
-    result, _ = run(database, cart(execute(RAISE_AMOUNTS.returning(receipts.c.id))))
+    result = run(database, cart(execute(RAISE_AMOUNTS.returning(receipts.c.id))))
     assert result.column("receipts.amount") == [101, 101]
 
 
 @on_both
 @pytest.mark.parametrize("steps", NO_WRITES.values(), ids=NO_WRITES)
-def test_unchanged_gets_no_warning_after(database, steps):
+def test_unchanged_is_applied_after(database, steps):
     writes = kiosk(insert(ledger, id=1), add(Receipt, id=4))
-    result, warnings = run(database, writes, cart(*steps, unchanged()), mapping="lines")
+    result = run(database, writes, cart(*steps, unchanged()), mapping="lines")
     assert FAILED not in result.outcomes
-    assert warnings == []
+
+
+def commit_or_reject(connection):
+    try:
+        connection.commit()
+    except Exception as error:  # as hand-written code does
+        raise Refused("The database has refused it.") from error
+
+
+def commit_or_go_on(connection):
+    with suppress(Exception):
+        connection.commit()
+
+
+def enter_driver(connection):
+    with connection.connection.driver_connection:
+        pass
+
+
+def roll_back_other_session(connection):
+    session = Session(bind=connection)
+    session.execute(select(1))
+    session.rollback()
+
+
+ENDS = {
+    "commit": with_connection(lambda connection: connection.commit()),
+    "rollback": with_connection(lambda connection: connection.rollback()),
+    "close": with_connection(lambda connection: connection.close()),
+    "caught": with_connection(commit_or_go_on),
+    "rejected": with_connection(commit_or_reject),
+    "the bind": lambda scope: scope.unit.session.get_bind().commit(),
+    "its transaction": with_connection(lambda connection: connection.get_transaction().commit()),
+    "the driver": with_connection(lambda connection: connection.connection.commit()),
+    "the driver's rollback": with_connection(lambda connection: connection.connection.rollback()),
+    "the driver's block": with_connection(enter_driver),
+    "text": execute(text("/* all */ END")),
+    "a second statement": execute(text("SELECT ';'; COMMIT")),
+    "rollback as text": execute(text("ROLLBACK")),
+    "the driver's cursor": by_cursor("COMMIT"),
+}
+
+
+@on_both
+@pytest.mark.parametrize("mapping", ["plain", "lines"])
+@pytest.mark.filterwarnings("ignore:nested transaction already deassociated")
+@pytest.mark.parametrize("end", ENDS.values(), ids=ENDS)
+def test_the_end_of_the_transaction_is_refused_before_it_stores_anything(database, end, mapping):
+    pay = cart(execute(RAISE_AMOUNTS))
+    wrong = cart(execute(RAISE_AMOUNTS), end, reject())
+    result = run(database, pay, wrong, pay, mapping=mapping)
+    assert result.outcomes == [OK, FAILED, OK]
+    assert result.column("receipts.amount") == [201, 201]
+    assert "must not commit, roll back or close its connection" in result.failures[0]
+
+
+@on_both
+def test_the_rollback_of_another_session_takes_no_earlier_command_along(database):
+    pay = cart(execute(RAISE_AMOUNTS))
+    result = run(database, pay, cart(with_connection(roll_back_other_session)), pay)
+    assert result.column("receipts.amount") == [201, 201]
+
+
+@on_both
+def test_code_that_commits_can_have_a_session_of_its_own(database):
+    def pay(connection):
+        with Session(bind=connection, join_transaction_mode="create_savepoint") as session:
+            session.execute(RAISE_AMOUNTS)
+            session.commit()
+
+    result = run(database, cart(with_connection(pay)), cart(with_connection(pay), reject()))
+    assert result.outcomes == [OK, REJECTED]
+    assert result.column("receipts.amount") == [101, 101]
 
 
 @on_both
 @pytest.mark.parametrize("mapping", ["plain", "lines"])
 @pytest.mark.parametrize("id", [1, 3], ids=["stored", "new"])
 def test_the_error_of_a_refused_value_names_its_column(database, mapping, id):
-    result, _ = run(database, cart(listener=[assign(tags=7)], id=id), mapping=mapping)
+    result = run(database, cart(listener=[assign(tags=7)], id=id), mapping=mapping)
     (reason,) = result.failures
     assert "Column carts.tags cannot take a value: TypeError: an int stands where a list" in reason

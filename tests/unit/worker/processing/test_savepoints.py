@@ -357,7 +357,7 @@ def inserts(unit):
     unit.insert(receipts, {"id": 52})
 
 
-@pytest.mark.parametrize("ending", ["rejected", "applied", "failed"])
+@pytest.mark.parametrize("ending", ["rejected", "unchanged", "saved"])
 @pytest.mark.parametrize("write", [inserts, adds(52)])
 def test_nothing_is_stored_of_what_a_command_adds_after_a_failed_flush(harness, write, ending):
     def go_on(unit):
@@ -366,10 +366,10 @@ def test_nothing_is_stored_of_what_a_command_adds_after_a_failed_flush(harness, 
         if ending == "rejected":
             refuse(unit)
 
-    script = Script(go_on, is_unchanged=ending == "applied")
+    script = Script(go_on, is_unchanged=ending == "unchanged")
     assert harness.apply(Script(writes(1)), script, Script(writes(2))) == [
         "applied",
-        ending,
+        "rejected" if ending == "rejected" else "failed",
         "applied",
     ]
     assert harness.column(receipts.c.id) == [1, 2]

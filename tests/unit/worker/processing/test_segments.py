@@ -95,11 +95,6 @@ def take_connection(scope):
     scope.unit.session.connection()
 
 
-def commit_bind(scope):
-    scope.unit.session.get_bind().commit()
-    QUERY(scope)
-
-
 def set_and_reset(scope):
     CLERK.reset(CLERK.set(5))
 
@@ -117,7 +112,7 @@ def set_and_reset(scope):
             Program([booking(id) for id in (3, 4, 5)], [KEY_TO_CARTS], "onupdate"),
         ),
         "the same, with a command that changes nothing": (
-            Program([booking(3), booking(4, unchanged()), booking(5)], [KEY_TO_CARTS], "onupdate"),
+            Program([booking(3), cart(unchanged(), id=4), booking(5)], [KEY_TO_CARTS], "onupdate"),
         ),
         "child rows of different aggregates": (
             Program(
@@ -342,8 +337,8 @@ def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements
 
 @pytest.mark.parametrize(
     ("step", "lock_count"),
-    [(QUERY, 1), (execute(text("COMMIT; BEGIN")), 3), (take_connection, 3), (commit_bind, 3)],
-    ids=["a query", "a commit", "the connection", "its commit"],
+    [(QUERY, 1), (take_connection, 3)],
+    ids=["a query", "the connection"],
 )
 def test_a_later_segment_locks_again_only_if_locks_may_be_gone(postgresql, step, lock_count):
     seen = observe(postgresql, thrice(step, mapping="lines"))

@@ -2,7 +2,6 @@
 
 import sys
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 from types import SimpleNamespace
 from uuid import uuid4
@@ -11,7 +10,6 @@ import pytest
 from sqlalchemy import create_engine, delete, event, func, insert, select, text, update
 from sqlalchemy.exc import DBAPIError, IntegrityError
 from sqlalchemy.orm import Session
-from structlog.testing import capture_logs
 
 from domain import DomainError
 from persistence.engine.control_statements import begins_or_ends_transaction, split_statements
@@ -496,6 +494,8 @@ def test_a_rollback_of_the_connection_undoes_only_the_command(consumer, roll_bac
         ("INSERT INTO notes VALUES ('a; commit'), (E'\\'; commit')", False),
         ('SELECT 1 AS "a; end"', False),
         ("DO $$ BEGIN NULL; END $$", False),
+        ("CREATE TRIGGER a AFTER INSERT ON b BEGIN SELECT 1; END", False),
+        ("CREATE PROCEDURE a() BEGIN ATOMIC SELECT 1; END; COMMIT", True),
         ("-- done\nCommit And Chain", True),
         ("DO $$ BEGIN NULL; END $$; ABORT", True),
         ("START TRANSACTION", True),
@@ -708,13 +708,3 @@ def test_a_batch_ends_soon_after_its_first_command_of_an_application_service(con
         consumer.send_command(CREATE, {"thing_id": str(uuid4())})
         consumer.send(credit())
     assert consumer.settle() == [2, 2]
-
-
-@pytest.mark.parametrize("commit", [COMMITS["connection"], COMMITS["text"]])
-def test_a_listener_that_commits_gets_a_warning(postgresql, commit):
-    entry = replace(THING, listeners=(lambda unit: lambda event: commit(unit.session),))
-    consumer = Consumer(postgresql, entry)
-    consumer.send_command(CREATE, {"thing_id": str(uuid4())})
-    with capture_logs() as lines:
-        assert consumer.run() == ["applied"]
-    assert "has ended the transaction of its batch" in str(lines)

@@ -6,7 +6,6 @@ import pytest
 
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from tests.sample import scripted
-from tests.support.component import rows
 from tests.support.databases import on_both, sqlite_by_default
 from tests.support.notes import WRITE, Notes
 
@@ -48,13 +47,13 @@ def test_a_duplicate_gets_the_same_outcome(notes):
 
 
 @pytest.mark.parametrize("runs_sql", [False, True])
-def test_changes_in_memory_and_sql_are_undone_but_follow_ups_are_kept(notes, runs_sql):
+def test_changes_in_memory_are_undone_but_follow_ups_are_kept(notes, runs_sql):
     def scribble(handler, command):
         note = handler.repository.get(command.note_id)
         note.dto.text = "scribbled"
         note.dto.version = 99
         if runs_sql:
-            handler.unit.session.execute(scripted.journal.insert().values(text="own SQL"))
+            handler.unit.session.execute(scripted.journal.delete())
         return handler.unchanged().then(notes.remind())
 
     notes.scripts["scribble"] = scribble
@@ -63,7 +62,6 @@ def test_changes_in_memory_and_sql_are_undone_but_follow_ups_are_kept(notes, run
 
     assert notes.state() == ("first before after", 3)
     assert notes.replies()[0]["headers"]["new-version"] == 2
-    assert rows(notes.database, scripted.journal) == []
     assert notes.run() == {"applied": 1}
     assert notes.state() == ("first before after reminded", 4)
 
