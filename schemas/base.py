@@ -85,8 +85,8 @@ class EventSchema(MessageSchema):
     `schemas` of the aggregate. An event with several schemas is published once in each version.
     So each version costs one more message for every event, and an older one should end soon.
 
-    **A schema with a hook of marshmallow, such as `post_dump`, derives nothing.** Declare all its
-    fields, also the aggregate's id.
+    A schema with a hook of marshmallow, such as `post_dump`, must declare all its fields, also the
+    aggregate's id. A field with `load_only=True` is not published.
 
     Attributes:
         message: The domain event, such as `Account.Renamed`, or its public event.

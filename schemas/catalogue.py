@@ -15,6 +15,7 @@ from domain.introspection.public_events import candidate_keys, is_generated_even
 from domain.messages import Command, InternalCommand
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
 from schemas.checks import (
+    check_hooks_lose_no_field,
     check_schema_matches_message_class,
     make_field_refuse_rounding,
     walk_schema_fields,
@@ -26,6 +27,8 @@ from schemas.fields.parts import (
     declared_json_names,
     make_schema_class,
 )
+from schemas.foreign_limits import check_foreign_limits
+from schemas.validators import make_false_invalid
 
 _get_schema_version = attrgetter("version")
 
@@ -71,6 +74,13 @@ class SchemaCatalogue:
         _check_message_names_are_unique(instances)
         for schema in instances:
             check_schema_matches_message_class(schema)
+        for schema in self.by_class.values():  # An older version need not have today's fields.
+            if isinstance(schema, EventSchema):
+                check_hooks_lose_no_field(schema)
+            else:
+                check_foreign_limits(schema, schema.message)
+        for schema in commands:
+            make_false_invalid(schema)
         for schema in instances:  # Commands are written, too, as follow-ups.
             for field in walk_schema_fields(schema):
                 make_field_refuse_rounding(field)

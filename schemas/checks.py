@@ -3,7 +3,7 @@
 from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
 
 import dataclasses
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime
 from decimal import Decimal
 from typing import Any
@@ -70,21 +70,35 @@ def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
             )
 
 
-def find_unpublished_fields(schema_class: type[EventSchema]) -> list[tuple[type, list[str]]]:
-    """Return each schema with hooks in an event, with the fields of its class that it lacks."""
-    root = schema_class()
-    described: list[tuple[FastSchema, type[Any]]] = [(root, root.message)]
-    for field in walk_schema_fields(root):
+def check_hooks_lose_no_field(schema: EventSchema) -> None:
+    """Check that an event's schema, and each one in it, declares all fields if it has a hook.
+
+    Raises:
+        CatalogueError: A field would be missing from the event.
+    """
+    _check_declares_all(schema, schema.message, dataclasses.fields(schema.message))
+    for field in walk_schema_fields(schema):
         if isinstance(field, wire_fields.Nested):
-            described.append((field.schema, field.schema.part))
-    found: list[tuple[type, list[str]]] = []
-    for schema, cls in described:
-        declared = {field.attribute or name for name, field in schema.fields.items()}
-        derivable = [each.name for each in dataclasses.fields(cls) if each.init or schema is root]
-        lacking = [name for name in derivable if name not in declared]
-        if lacking and any(schema._hooks.values()):
-            found.append((type(schema), lacking))
-    return found
+            part = field.schema.part
+            # Without a hook, a part's fields with `init=False` are not published either.
+            attributes = [each for each in dataclasses.fields(part) if each.init]
+            _check_declares_all(field.schema, part, attributes)
+
+
+def _check_declares_all(
+    schema: Schema, cls: type[Any], attributes: Iterable[dataclasses.Field[Any]]
+) -> None:
+    declared = set(schema.declared_fields)
+    for field in schema.declared_fields.values():
+        declared.add((field.attribute or "").partition(".")[0])
+    lacking = [each.name for each in attributes if each.name not in declared]
+    if lacking and any(schema._hooks.values()):
+        raise CatalogueError(
+            f"{qualified_class_name(type(schema))} has a hook, so none of its fields is derived"
+            f" from {cls.__qualname__}, and the event would lack these: {', '.join(lacking)}."
+            " Declare each in the schema. To leave one out, or if the hook adds it, declare it as"
+            " `marshmallow.fields.Raw(load_only=True)`."
+        )
 
 
 def _replacement_for_non_json_field(field: fields.Field[Any]) -> str | None:

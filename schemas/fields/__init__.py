@@ -3,6 +3,7 @@
 They are strict: a value is never converted or rounded, and only values that JSON, PostgreSQL and
 SQLite can all store exactly are accepted. Each field also takes the options of a marshmallow
 field, such as `required`, `allow_none`, `data_key`, `attribute`, `validate` and `metadata`.
+A function in `validate` refuses a value by raising `ValidationError`, or by returning `False`.
 
 A schema may also use marshmallow's own fields, but not its `Decimal` as a JSON number. If such a
 field would round or truncate a value of an event, the attempt fails. `data_key` can also rename a

@@ -1,11 +1,13 @@
 """The base class of all message schema fields, including a project's custom ones."""
 
 from abc import ABC, abstractmethod
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Self, TypeVar
 
 from marshmallow import ValidationError, fields, missing
 
 T = TypeVar("T")
+
+_LIMITS = ("min", "max", "min_length", "max_length", "min_items", "max_items", "digits", "places")
 
 
 def said(description: str, example: Any = None) -> dict[str, Any]:
@@ -73,8 +75,14 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
     invalid = "Not a valid value."
     # False in a field that is derived from a type without `| None`.
     writes_null = True
-    # Whether the field was derived from an annotation, and not written in a schema.
-    is_derived = False
+    # The limits that the field was given, by a `Meta` or in a schema.
+    limit_names: frozenset[str]
+
+    def __new__(cls, *_: Any, **options: Any) -> Self:
+        """Note the limits, which the subclasses do not pass on to `__init__`."""
+        field = super().__new__(cls)
+        field.limit_names = frozenset(name for name in _LIMITS if options.get(name) is not None)
+        return field
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)

@@ -196,16 +196,7 @@ def _field_for_attribute(
         raise TypeError(f"{place} has no form on the wire: {error}") from error
     if attribute.default is None:  # as in `note: str = None`
         field.writes_null = True
-    field.is_derived = True
     return field
-
-
-def derived_attributes(schema: Any) -> set[str]:
-    """Return the attributes whose fields in a schema class are derived from their annotations."""
-    declared = schema._declared_fields.items()
-    return {
-        field.attribute or name for name, field in declared if getattr(field, "is_derived", False)
-    }
 
 
 def _field_for_type(annotation: ParsedAnnotation, **options: Any) -> Field[Any]:

@@ -17,7 +17,6 @@ from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
 from worker.console.pages import status
-from worker.definition import advice, code_warnings, misnamed_lists
 from worker.operations import doctor, verification
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import CheckFinding
@@ -38,10 +37,7 @@ def codes_in(path: Path) -> set[str]:
 
 
 DOCTOR_FOLDER = Path(doctor.__file__).parent
-_OTHER_FILES = [
-    Path(module.__file__)
-    for module in (advice, code_warnings, misnamed_lists, status, verification)
-]
+_OTHER_FILES = [Path(module.__file__) for module in (status, verification)]
 CODES = {code for path in (*DOCTOR_FOLDER.glob("*.py"), *_OTHER_FILES) for code in codes_in(path)}
 
 

@@ -27,7 +27,6 @@ from worker.cli.resources import load_settings_and_logging, open_read_only_datab
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
 from worker.consumer.queue_claims import claim_queues
-from worker.definition.code_warnings import code_warnings
 from worker.definition.shard_checks import shard_warnings
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
@@ -200,8 +199,6 @@ def _run_with_metrics_and_watchdog(
     if role != ROLE_RELAY:
         for warning in shard_warnings(component.definition, settings.shard_keys):
             log.warning(warning)
-        for advice in code_warnings(component.definition):
-            log.warning(str(advice))
     if not component.database.is_postgresql:
         install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)

@@ -21,10 +21,9 @@ from worker.amqp.declarations import (
     dead_letter_queue_name,
     subscription_queue_declaration,
 )
-from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
 from worker.definition.entry import Entry
-from worker.definition.misnamed_lists import misnamed_list_warnings
+from worker.definition.misnamed_lists import check_names_of_lists
 from worker.definition.reaction import Reaction
 from worker.definition.schedule import Schedule
 from worker.definition.service import Service, ServiceHandler
@@ -52,7 +51,6 @@ class ComponentDefinition:
         reactions: The functions in `REACTIONS`.
         on_start: The functions in `ON_START`.
         harmless_triggers: The names in `HARMLESS_TRIGGERS`.
-        misnamed_lists: The warnings of lists that were not read, because of their names.
         publication_exchanges: The names in `PUBLICATION_EXCHANGES`, each once.
     """
 
@@ -63,7 +61,6 @@ class ComponentDefinition:
     reactions: tuple[Reaction, ...] = ()
     on_start: tuple[Callable[[], object], ...] = ()
     harmless_triggers: tuple[str, ...] = ()
-    misnamed_lists: tuple[Advice, ...] = ()
     services: tuple[Service, ...] = ()
     publication_exchanges: tuple[str, ...] = ()
 
@@ -151,8 +148,10 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
 
     Raises:
         DefinitionError: A function in `REACTIONS` or `ON_START` has a mistake.
-        SettingsError: The module has neither `AGGREGATES` nor `SERVICES`, or a list is not a tuple.
+        SettingsError: The module has neither `AGGREGATES` nor `SERVICES`, or a list is misspelled
+            or is not a tuple.
     """
+    check_names_of_lists(module)
     if not lists_entries(module):
         raise SettingsError(f"AGGREGATES: the module {module.__name__} has no AGGREGATES.")
     return ComponentDefinition(
@@ -164,7 +163,6 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         reactions=tuple(map(Reaction, _read_entries(module, "REACTIONS"))),
         on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
         harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
-        misnamed_lists=tuple(misnamed_list_warnings(module)),
         publication_exchanges=_checked_exchanges(getattr(module, "PUBLICATION_EXCHANGES", ())),
     )
 

@@ -1,49 +1,65 @@
-"""Finds lists in a project's `component.py` that are ignored because their names are misspelled."""
+"""Refuses a list in a project's `component.py` that would be ignored, because it is misspelled."""
 
-from collections.abc import Callable, Iterator
+import ast
+import inspect
+from collections.abc import Callable
 from difflib import get_close_matches
 from types import ModuleType
 
-from worker.definition.advice import Advice, never_raising
+from worker.definition.aggregate import Aggregate
 from worker.definition.schedule import Schedule
 from worker.definition.service import Service
 from worker.definition.subscription import Subscription
+from worker.definition.task_handler import BaseTaskHandler
+from worker.runtime.exceptions import SettingsError
 
 # High enough to tell REACTIONS from ACTIONS, and SUBSCRIPTIONS from ALL_SUBSCRIPTIONS.
 _SIMILARITY_OF_TYPO = 0.88
 _IS_ENTRY_OF_LIST: dict[str, Callable[[object], bool]] = {
+    "AGGREGATES": lambda entry: isinstance(entry, Aggregate),
     "SERVICES": lambda entry: isinstance(entry, Service),
-    "TASK_HANDLERS": lambda entry: isinstance(entry, type),
+    "TASK_HANDLERS": lambda entry: isinstance(entry, type) and issubclass(entry, BaseTaskHandler),
     "SCHEDULES": lambda entry: isinstance(entry, Schedule),
     "SUBSCRIPTIONS": lambda entry: isinstance(entry, Subscription),
-    "REACTIONS": callable,
+    "REACTIONS": lambda entry: callable(entry) and not isinstance(entry, type),
     "ON_START": callable,
     "HARMLESS_TRIGGERS": lambda entry: isinstance(entry, str),
+    "PUBLICATION_EXCHANGES": lambda entry: isinstance(entry, str),
 }
 
 
-@never_raising
-def misnamed_list_warnings(module: ModuleType) -> list[Advice]:
-    """Return a warning for each name that seems to stand for a list that is missing or empty."""
-    return [
-        Advice(
-            "list-misnamed",
-            f"{name} in {module.__name__} is ignored, and there are no {meant}.",
-            f"Rename it to {meant}, and let it be a tuple.",
-        )
-        for name, meant in _near_misses(module)
-    ]
-
-
-def _near_misses(module: ModuleType) -> Iterator[tuple[str, str]]:
-    unused_lists = [each for each in _IS_ENTRY_OF_LIST if not getattr(module, each, None)]
-    for name, value in vars(module).items():
+def check_names_of_lists(module: ModuleType) -> None:
+    """Raise `SettingsError` for an unused name that is almost a list's, and holds its entries."""
+    for name, value in list(vars(module).items()):
         if name.startswith("_") or name in _IS_ENTRY_OF_LIST:
             continue
-        for meant in get_close_matches(name.upper(), unused_lists, 1, _SIMILARITY_OF_TYPO):
-            is_collection = isinstance(value, tuple | list | set | frozenset)
-            entries = list(value) if is_collection else [value]
-            # One sign is not enough: a project may empty the real list by a condition.
-            signs = [is_collection, name.isupper(), not hasattr(module, meant)]
-            if sum(signs) >= 2 and entries and all(map(_IS_ENTRY_OF_LIST[meant], entries)):
-                yield name, meant
+        for meant in get_close_matches(name.upper(), _IS_ENTRY_OF_LIST, 1, _SIMILARITY_OF_TYPO):
+            entries = _as_list(value)
+            if not all(map(_IS_ENTRY_OF_LIST[meant], entries)):
+                continue
+            listed = _as_list(getattr(module, meant, ()))
+            is_listed = all(entry in listed for entry in entries)
+            is_definition = getattr(value, "__name__", None) == name  # as in `def reaction`
+            if not (is_listed or is_definition or _may_be_used(module, name, meant)):
+                raise SettingsError(
+                    f"{name} in {module.__name__} would be ignored, because the list is named"
+                    f" {meant}. Put its entries into the tuple {meant}. If it has another purpose,"
+                    f" rename it, for example to _{name}."
+                )
+
+
+def _as_list(value: object) -> list[object]:
+    return list(value) if isinstance(value, tuple | list | set | frozenset) else [value]
+
+
+def _may_be_used(module: ModuleType, name: str, meant: str) -> bool:
+    """Tell whether the module reads a name, as in `REACTIONS = REACTION if is_live else ()`.
+
+    The values cannot tell this: a new project has each list, and it is empty.
+    """
+    try:
+        tree = ast.parse(inspect.getsource(module))
+    except (OSError, TypeError):  # It has no source file.
+        return hasattr(module, meant)
+    names = (node for node in ast.walk(tree) if isinstance(node, ast.Name))
+    return any(node.id == name and isinstance(node.ctx, ast.Load) for node in names)

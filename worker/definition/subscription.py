@@ -16,6 +16,7 @@ from domain.introspection.functions import (
 from domain.messages import Command
 from schemas.envelope import Envelope
 from schemas.foreign_events import ForeignEventReader, ForeignObjectSchema
+from schemas.foreign_limits import check_foreign_limits
 from schemas.raw_message import RawMessage
 from worker.amqp.bindings import Binding, has_wildcard
 from worker.amqp.declarations import (
@@ -348,7 +349,12 @@ def _event_class_of(function: object, subject: str) -> type[Any]:
 
 
 def check_subscriptions(entries: Sequence[object]) -> None:
-    """Raise `SettingsError` unless all entries are subscriptions to different events."""
+    """Check the entries of `SUBSCRIPTIONS`.
+
+    Raises:
+        CatalogueError: The class of an event has a limit that is not enforced.
+        SettingsError: They are not all subscriptions to different events.
+    """
     seen: set[tuple[object, ...]] = set()
     for entry in entries:
         if not isinstance(entry, Subscription):
@@ -357,6 +363,7 @@ def check_subscriptions(entries: Sequence[object]) -> None:
         if event in seen:
             raise SettingsError(_describe_second_entry(entry))
         seen.add(event)
+        check_foreign_limits(entry.schema, entry.schema.part)
 
 
 def _describe_second_entry(entry: Subscription) -> str:

@@ -18,7 +18,6 @@ from persistence.waiting.reports.reader import read_all_waiting
 from persistence.waiting.tasks.claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
-from worker.definition.code_warnings import code_warnings
 from worker.definition.give_up import is_give_up_type
 from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
@@ -75,9 +74,7 @@ class Timeline:
 
     @cached_property
     def component(self) -> Component:
-        component = self._create_component()
-        show_warnings(code_warnings(component.definition))
-        return component
+        return self._create_component()
 
     def create_processor(self) -> Processor:
         return Processor(self.component)

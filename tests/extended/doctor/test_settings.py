@@ -49,8 +49,3 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
 )
 def test_a_length_of_time_is_said_in_its_largest_unit(seconds, words):
     assert format_duration(seconds) == words
-
-
-def test_a_check_of_the_code_that_raises_has_a_code_of_its_own(monkeypatch):
-    monkeypatch.setattr("worker.definition.code_warnings._limits_of_class", lambda *_: 1 // 0)
-    assert states() == [(FINDING_OK, "settings-valid"), (FINDING_WARNING, "check-skipped")]

@@ -1,4 +1,4 @@
-"""The start, the doctor and a project's tests warn of code that will not do what it says."""
+"""The start, the doctor and a project's tests name code that will not do what it says."""
 
 import json
 from pathlib import Path
@@ -22,8 +22,8 @@ def test_charge(world):
     world.handle(Book(booking_id=1, amount=-5))
     world.run_task(*world.tasks)
 """
-LIMIT = "careless.Book.amount has a limit that is not enforced: gt=0."
-META = "Add `Meta(min=1)`"
+LIMIT = "careless.Book.amount has a limit of another library, which is not enforced: gt=0."
+META = "Add `Meta(min=...)`"
 
 
 @pytest.fixture
@@ -34,20 +34,19 @@ def variables(tmp_path):
     return {"AGGREGATES": "careless", "PYTHONPATH": f"{tmp_path}:{ROOT}"}
 
 
-def test_the_start_and_the_doctor_warn(system, variables):
+def test_the_start_and_the_doctor_refuse_a_foreign_limit(system, variables):
     tasks = system.start("tasks", **variables)
-    for words in LIMIT, META:
-        tasks.wait_for_log(words)
+    assert tasks.wait() == 1
+    assert LIMIT in tasks.log()
 
-    with pytest.raises(CalledProcessError) as failure:  # No consumer is running.
+    with pytest.raises(CalledProcessError) as failure:
         system.call(
             "doctor", "--json", MANAGEMENT_URL=f"http://127.0.0.1:{find_free_port()}", **variables
         )
     findings = json.loads(failure.value.stdout)["findings"]
     (limit,) = (each for each in findings if LIMIT in each["sentence"])
-    assert limit["code"] == "limit-not-enforced"
-    assert (limit["state"], limit["sentence"]) == ("warning", LIMIT)
-    assert META in limit["way_out"]
+    assert limit["code"] == "invalid-definition"
+    assert META in limit["sentence"]
 
 
 @pytest.mark.parametrize("role", ["consume", "relay", "tasks"])
@@ -62,10 +61,8 @@ def test_each_process_refuses_a_coroutine_in_a_task_handler(system, variables, t
 
 SEATS = """
 from dataclasses import dataclass
-from marshmallow import post_dump
 from sqlalchemy import text
 from domain import AggregateRoot, Command, CommandHandler, handles, message
-from schemas import EventSchema
 from worker import Aggregate
 
 @dataclass
@@ -97,16 +94,8 @@ class Seats(CommandHandler[Seat]):
         seat.dto.gust = "Ann"
         return self.saved(seat, Seat.Reserved(guest="Ann"))
 
-class ReservedSchema(EventSchema):
-    message = Seat.Reserved
-
-    @post_dump
-    def keep(self, data, **_):
-        return data
-
-options = {"schemas": (ReservedSchema,), "dependencies": lambda unit, _: {"unit": unit}}
+options = {"dependencies": lambda unit, _: {"unit": unit}}
 AGGREGATES = (Aggregate(name="seat", handler=Seats, **options),)
-REACTION = (print,)
 """
 TEST_OF_SEATS = """
 from seats import Reserve
@@ -125,15 +114,15 @@ def test_a_test_shows_each_silent_mistake_once_and_passes(tmp_path):
     variables = environment(AGGREGATES="seats", PYTHONPATH=f"{tmp_path}:{ROOT}")
     done = interpreter.run(arguments, variables, tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
-    for words in "no field `gust`", "returned `unchanged()`", "REACTION in", "has a hook":
+    for words in "no field `gust`", "returned `unchanged()`":
         assert done.stdout.count(words) == 1
 
 
 @pytest.mark.slow
-def test_a_test_that_passes_shows_the_warnings_even_if_warnings_are_errors(tmp_path, variables):
+def test_a_test_with_world_fails_on_a_foreign_limit(tmp_path, variables):
     (tmp_path / "test_careless.py").write_text(TEST)
     arguments = ["pytest", "-p", "worker.testing", "-W", "error", "-k", "memory"]
     done = interpreter.run(arguments, environment(**variables), tmp_path)
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.returncode == 1, done.stdout + done.stderr
     for words in LIMIT, META:
         assert words in done.stdout

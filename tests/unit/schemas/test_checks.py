@@ -115,6 +115,10 @@ def test_what_a_hook_makes_of_the_fields_is_left_to_its_author():
             return data
 
     class Joined(Events):
+        owner = theirs.Raw(load_only=True)
+        note = theirs.Raw(load_only=True)
+        both = fields.Text()
+
         @post_dump
         def join(self, data: Any, **options: Any) -> Any:
             return data

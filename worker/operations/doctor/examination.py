@@ -23,7 +23,6 @@ from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_NOT_ALLOWED
 from worker.component import Component
 from worker.composition import compose, import_definition
-from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.doctor.broker import (
     check_broker_version,
@@ -310,8 +309,6 @@ def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterato
         yield SETTINGS_CHECK_SUBJECT.ok(
             "settings-valid", f"The settings are valid. {_name_entries(component)}"
         )
-        for advice in code_warnings(component.definition):
-            yield SETTINGS_CHECK_SUBJECT.warning(advice.code, advice.problem, advice.remedy)
     if settings.prefetch_count < settings.batch_size:
         sentence = (
             "PREFETCH_COUNT limits the size of batches."

@@ -118,6 +118,7 @@ def test_a_wrong_entry_says_what_to_do(arguments, words):
         ({"SERVICES": PURSES}, "Add a comma"),
         ({"SERVICES": (Purses,)}, "SERVICES lists Purses"),
         ({"SERVICES": (PURSES, THING)}, "SERVICES lists Aggregate"),
+        ({"SERVICE": (PURSES,)}, "into the tuple SERVICES"),
         ({"AGGREGATES": (PURSES,)}, "Move it to SERVICES"),
     ],
 )
@@ -129,12 +130,7 @@ def test_a_wrong_list_says_what_to_do(lists, words):
 @pytest.mark.parametrize("value", [{"billing": "http://billing"}, ["billing"], "billing", (THING,)])
 def test_a_project_may_use_the_name_for_something_else(value):
     definition = read_definition(module_with(AGGREGATES=(THING,), SERVICES=value))
-    assert (definition.entries, definition.misnamed_lists) == ((THING,), ())
-
-
-def test_a_misnamed_list_gets_a_warning():
-    (advice,) = read_definition(module_with(AGGREGATES=(), SERVICE=(PURSES,))).misnamed_lists
-    assert "Rename it to SERVICES" in advice.remedy
+    assert definition.entries == (THING,)
 
 
 def test_parallel_consumers_are_refused():
