@@ -33,7 +33,6 @@ from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, tim
 from worker.testing.foreign_events import ForeignEventSource
 from worker.testing.restoring import restoring
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
-from worker.testing.summary import show_warnings
 from worker.testing.tasks import (
     Attempt,
     Ending,

@@ -1,4 +1,4 @@
-"""The start, the doctor and a project's tests name code that will not do what it says."""
+"""The start, the doctor and a project's tests refuse code that will not do what it says."""
 
 import json
 from pathlib import Path
@@ -87,8 +87,8 @@ class Seats(CommandHandler[Seat]):
 
     @handles(Reserve)
     def reserve(self, command):
-        if self.repository.find(command.seat_id):
-            self.unit.session.execute(text("UPDATE seats SET guest = 'Bob'"))
+        if command.seat_id == 2:
+            self.unit.session.execute(text("INSERT INTO seats VALUES (2, 'Bob', 1)"))
             return self.unchanged()
         seat = Seat(SeatDTO(command.seat_id))
         seat.dto.gust = "Ann"
@@ -100,22 +100,24 @@ AGGREGATES = (Aggregate(name="seat", handler=Seats, **options),)
 TEST_OF_SEATS = """
 from seats import Reserve
 
-def test_reserve(world):
-    for seat_id in 1, 1, 2, 2:
-        world.handle(Reserve(seat_id=seat_id))
+def test_attribute(world):
+    world.handle(Reserve(seat_id=1))
+
+def test_write(world):
+    world.handle(Reserve(seat_id=2))
 """
 
 
 @pytest.mark.slow
-def test_a_test_shows_each_silent_mistake_once_and_passes(tmp_path):
+def test_a_test_with_world_fails_on_a_mistake_in_a_handler(tmp_path):
     (tmp_path / "seats.py").write_text(SEATS)
     (tmp_path / "test_seats.py").write_text(TEST_OF_SEATS)
     arguments = ["pytest", "-p", "worker.testing", "-W", "error", "-k", "memory"]
     variables = environment(AGGREGATES="seats", PYTHONPATH=f"{tmp_path}:{ROOT}")
     done = interpreter.run(arguments, variables, tmp_path)
-    assert done.returncode == 0, done.stdout + done.stderr
-    for words in "no field `gust`", "returned `unchanged()`":
-        assert done.stdout.count(words) == 1
+    assert "2 failed" in done.stdout, done.stdout + done.stderr
+    for words in "no field `gust`", "has written to the database, and returned `unchanged()`":
+        assert words in done.stdout
 
 
 @pytest.mark.slow
