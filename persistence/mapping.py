@@ -43,9 +43,10 @@ class Mapping:
         collation `C`, or each page of a list or a snapshot has to sort the table:
         `Text().with_variant(Text(collation="C"), "postgresql")`.
     - A handler gets the type that its DTO declares. A UUID, or an enumeration whose values are
-        strings, is converted if its column holds text. A query finds such a UUID only if it is
-        stored in lower case with dashes, or without them in a column of 32 characters. If any other
-        column gives another type than its field has, the start warns, and `verify` fails.
+        strings, is converted if its column holds text. An `IntEnum`, an `IntFlag` or a `bool` is
+        converted if it holds integers. A query finds such a UUID only if it is stored in lower case
+        with dashes, or without them in a column of 32 characters. The start refuses any other
+        column whose values would not equal those of its field, such as a list for a tuple.
     - SQLAlchemy's `composite` works. So does a `TypeDecorator` of your own, which is fast if it
         decorates a plain type of SQLAlchemy. The values of such a type, or of a `JSON` column, are
         not checked. If it gives a column without a zone a time with an offset, PostgreSQL drops

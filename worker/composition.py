@@ -6,7 +6,6 @@ from uuid import UUID
 
 import schemas.builtin
 from domain.messages import Command
-from persistence.aggregates.field_types import warn_of_unfit_columns
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.engine import errors
 from persistence.unit_of_work import UnitOfWork
@@ -125,7 +124,6 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
         entry.repository(UnitOfWork(component.open_batch()))
         entry.views(component.database)
         entry.mapping.check_column_names(is_postgresql=component.database.is_postgresql)
-        warn_of_unfit_columns(entry.mapping.dto)
     return component
 
 

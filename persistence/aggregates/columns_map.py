@@ -12,6 +12,7 @@ from sqlalchemy.orm import InstanceState, Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
+from persistence.aggregates.converted_fields import as_declared, convert_fields, converted_fields
 from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
@@ -21,7 +22,6 @@ from persistence.aggregates.identity_map import (
 )
 from persistence.aggregates.row_changes import RowChange, attribute_names
 from persistence.aggregates.stored_forms import fields_in_zone_of_session, stored_forms
-from persistence.aggregates.text_fields import as_declared, convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
@@ -58,9 +58,9 @@ class _Fields:
             for name, column in columns.items()
             if isinstance(column.type, ExactDecimal)
         }
-        self.texts = text_fields(mapper)
+        self.converted = converted_fields(mapper)
         # These are written only if they have changed. A converted text may not come back the same.
-        compared = columns if is_foreign else self.texts
+        compared = columns if is_foreign else self.converted
         self.compared = compared.keys() - {"id", "version"}
         self.stored_forms = stored_forms(dto_class, dialect_name)
         self.zoned = fields_in_zone_of_session(dto_class, dialect_name)
@@ -227,9 +227,9 @@ class ColumnsMap(IdentityMap[D]):
         vars(copy).update({name: values.get(name) for name in self._column_keys})
         return copy
 
-    def _convert_texts(self, dto: D) -> None:
-        if self._fields.texts:
-            convert_texts(vars(dto), self._fields.texts)
+    def _convert_fields(self, dto: D) -> None:
+        if self._fields.converted:
+            convert_fields(vars(dto), self._fields.converted)
 
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
@@ -296,9 +296,9 @@ class ColumnsMap(IdentityMap[D]):
 
     def _column_values(self, dto: D | None) -> dict[str, Any]:
         values = dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
-        for name, typed_text in self._fields.texts.items():
+        for name, conversion in self._fields.converted.items():
             key = self._column_keys[name]
-            values[key] = typed_text.to_text(values[key])
+            values[key] = conversion.to_stored(values[key])
         return values
 
     def _unchanged_columns(self, entry: TrackedAggregate[D]) -> list[str]:

@@ -1,6 +1,5 @@
-"""Tells whether a column gives a handler the type that its field declares."""
+"""Refuses a column that would give a handler another type than its field declares."""
 
-import logging
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from datetime import date, datetime
@@ -12,7 +11,7 @@ from typing import Any, Final, Literal, NamedTuple, Union, get_args, get_origin
 from uuid import UUID
 
 import sqlalchemy as sa
-from sqlalchemy.orm import Mapped
+from sqlalchemy.orm import Mapped, Mapper
 from sqlalchemy.types import TypeEngine
 
 from domain.ids import AggregateId
@@ -24,30 +23,41 @@ from domain.introspection.annotations import (
 from domain.type_names import with_article
 from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.columns import Choice, Duration, ExactDecimal, FiniteFloat, LiteralText, Timestamp
+from persistence.columns.custom_types import is_custom
+from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import POSTGRESQL_DIALECT
 
 _JSON_CLASSES = (dict, list, str, int, float, bool, NoneType)
-# Python calls the first of each pair a subclass of the second, but they do not behave alike.
-_UNFIT_SUBCLASSES = ((datetime, date), (bool, int))
+_EXACT_NUMBERS = {bool, int, Decimal}
 WRONG_TYPE_REMEDY = (
     "Declare the type that the column gives, or give the column a type that converts it."
+)
+_WRONG_ENUM_REMEDY = (
+    "Let it extend IntEnum or IntFlag for an integer column, or give its members texts for a text"
+    " column. Or give the column a type that converts it."
 )
 
 
 class WrongType(NamedTuple):
-    """A report of a field that gets a value of another type than it declares.
-
-    `aggregate_id` is None if that follows from the type of the column, and so holds for all rows.
-    """
+    """A report of a stored value that has another type than its field declares."""
 
     table: str
-    aggregate_id: AggregateId | None
+    aggregate_id: AggregateId
     field: str
     reason: str
 
     @property
     def place(self) -> str:
         return f"{self.table}.{self.field}"
+
+
+class ColumnField(NamedTuple):
+    """The field `name` of the class `owner`, which gets its value from a mapped attribute."""
+
+    owner: Any
+    name: str
+    attribute: str
+    column: sa.Column[Any]
 
 
 def declared_type(cls: type, name: str) -> Any:
@@ -61,41 +71,79 @@ def _resolve_once(cls: type, name: str) -> Any:
     return get_args(hint)[0] if get_origin(hint) in (Mapped, Final) else hint
 
 
-def is_convertible_text(column_type: TypeEngine[Any], hint: Any) -> bool:
-    """Tell whether a column gives text, and its field declares a UUID or an enum of texts."""
+def class_to_convert(column_type: TypeEngine[Any], hint: Any) -> type | None:
+    """Return the class of a column's values, if we convert them to the type of its field."""
     declared = parse_annotation(hint).type
-    is_enum = isinstance(declared, type) and issubclass(declared, Enum)
-    has_texts = is_enum and all(isinstance(member.value, str) for member in declared)
-    return (declared is UUID or has_texts) and _loaded_class(_plain_type(column_type)) is str
+    if _is_enum(declared) and all(isinstance(member.value, str) for member in declared):
+        stored: type = str
+    elif declared is UUID:
+        stored = str
+    elif declared is bool or (_is_enum(declared) and issubclass(declared, int)):
+        stored = int
+    else:
+        return None
+    return stored if _loaded_class(_plain_type(column_type)) is stored else None
+
+
+def _is_enum(declared: Any) -> bool:
+    return isinstance(declared, type) and issubclass(declared, Enum)
+
+
+def column_fields(mapper: Mapper[Any]) -> Iterator[ColumnField]:
+    """Yield the fields of a mapped class and of its composites that have a column."""
+    columns = dict(mapped_columns(mapper))
+    for name, column in columns.items():
+        yield ColumnField(mapper.class_, name, name, column)
+    for composite in mapper.composites:
+        kind: Any = composite.composite_class
+        converts_itself = hasattr(kind, "__post_init__") and hasattr(kind, "__composite_values__")
+        if converts_itself or not is_dataclass(kind):
+            continue
+        names = [field.name for field in fields(kind) if field.init]
+        for name, attribute in zip(names, composite.props, strict=False):
+            if attribute.key in columns:
+                yield ColumnField(kind, name, attribute.key, columns[attribute.key])
 
 
 @cache
-def find_unfit_columns(dto_class: type) -> list[WrongType]:
-    """Return each field of a DTO or a part that gets another type from its column."""
-    problems: list[WrongType] = []
+def check_field_types(dto_class: type) -> None:
+    """Raise `MappingError` if a field of a DTO or a part would get another type from its column."""
     for mapper in walk_mappers(sa.inspect(dto_class), set()):
-        for name, column in mapped_columns(mapper):
-            if not is_convertible_text(column.type, declared_type(mapper.class_, name)):
-                problems += _check_column(mapper.class_, name, column)
-        for composite in mapper.composites:  # The fields of its class are not converted.
-            kind: Any = composite.composite_class
-            for field, part in zip(
-                fields(kind) if is_dataclass(kind) else (), composite.columns, strict=False
-            ):
-                problems += _check_column(kind, field.name, part)
-    return problems
+        for field in column_fields(mapper):
+            _check_field(field.owner, field.name, field.column)
+            _check_shared_attribute(mapper.class_, field)
 
 
-def _check_column(cls: type, name: str, column: sa.Column[Any]) -> Iterator[WrongType]:
-    if not _gives(column.type, declared_type(cls, name)):
-        reason = f"{_describe_field(cls, name)}, which its column {column.type!r} does not give."
-        yield WrongType(column.table.description, None, name, reason)
+def _check_shared_attribute(cls: type, field: ColumnField) -> None:
+    """Refuse a column that is converted for a composite, if its own field has another type."""
+    hint = declared_type(field.owner, field.name)
+    if not class_to_convert(field.column.type, hint):
+        return
+    if not _accepts(declared_type(cls, field.attribute), parse_annotation(hint).type):
+        raise MappingError(
+            f"{_describe_field(cls, field.attribute)}, and"
+            f" {_describe_field(field.owner, field.name)}. They share a column, so give them one"
+            " type."
+        )
 
 
-def warn_of_unfit_columns(dto_class: type) -> None:
-    """Log each column that gives another type. A refusal would stop projects that cope with it."""
-    for problem in find_unfit_columns(dto_class):
-        logging.getLogger(__name__).warning("%s %s", problem.reason, WRONG_TYPE_REMEDY)
+def check_enum_field(cls: type, name: str, column: sa.ColumnElement[Any]) -> None:
+    """Raise `MappingError` if a field of a view declares an enumeration, and gets no member."""
+    declared = parse_annotation(declared_type(cls, name)).type
+    if _is_enum(declared) and not hasattr(cls, "__post_init__"):  # That may convert it.
+        _check_field(cls, name, column)
+
+
+def _check_field(cls: type, name: str, column: sa.ColumnElement[Any]) -> None:
+    hint = declared_type(cls, name)
+    if class_to_convert(column.type, hint) or _gives(column.type, hint):
+        return
+    remedy = WRONG_TYPE_REMEDY
+    if _is_enum(parse_annotation(hint).type):
+        remedy = _WRONG_ENUM_REMEDY
+    raise MappingError(
+        f"{_describe_field(cls, name)}, which its column {column.type!r} does not give. {remedy}"
+    )
 
 
 def find_unfit_values(dto: Any, aggregate_id: AggregateId) -> Iterator[WrongType]:
@@ -135,6 +183,8 @@ def _fits_json(hint: Any) -> bool:
 
 
 def _is_json_type(declared: Any) -> bool:
+    if declared is Decimal:  # One with a fraction would come back as a float.
+        return False
     arguments = () if get_origin(declared) is Literal else get_args(declared)
     if arguments and _accepts(declared, dict) and not _accepts(arguments[0], str):
         return False  # All keys come back as text.
@@ -144,10 +194,17 @@ def _is_json_type(declared: Any) -> bool:
 
 def _plain_type(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
     """Return a column's type on PostgreSQL, without the decorators that keep a value's class."""
+    if is_custom(column_type) and _reads_by_own_code(type(column_type)):
+        return sa.types.NULLTYPE
     plain = column_type.dialect_impl(POSTGRESQL_DIALECT)
     while isinstance(plain, sa.TypeDecorator) and _keeps_class(plain):
         plain = plain.impl_instance
     return plain
+
+
+def _reads_by_own_code(type_class: type[TypeEngine[Any]]) -> bool:
+    methods = (type_class.result_processor, type_class.column_expression)
+    return not all(method.__module__.startswith("sqlalchemy.") for method in methods)
 
 
 def _keeps_class(decorator: sa.TypeDecorator[Any]) -> bool:
@@ -160,6 +217,8 @@ def _keeps_class(decorator: sa.TypeDecorator[Any]) -> bool:
 
 def _loaded_class(plain: TypeEngine[Any]) -> type[Any]:
     """Return the class of a column's values, or `object` if only the values can tell."""
+    if isinstance(plain, sa.types.NullType):
+        return object
     if isinstance(plain, Choice):
         return plain.members
     if isinstance(plain, ExactDecimal):
@@ -184,16 +243,28 @@ def _alternatives(hint: Any) -> Iterator[Any]:
 
 def _accepts(hint: Any, loaded: type[Any]) -> bool:
     """Tell whether an annotation allows values of a class. Their items are not looked at."""
-    return any(_is_subclass(loaded, declared) for declared in _alternatives(hint))
+    return any(_can_stand_for(loaded, declared) for declared in _alternatives(hint))
 
 
-def _is_subclass(loaded: type[Any], declared: Any) -> bool:
+def _can_stand_for(loaded: type[Any], declared: Any) -> bool:
+    """Tell whether a loaded value compares as one of the declared type would."""
     origin = get_origin(declared) or declared
     if origin is Literal:
-        return any(type(value) is loaded for value in get_args(declared))
-    if origin is Any or (loaded, origin) == (int, float):
+        return any(issubclass(loaded, type(value)) for value in get_args(declared))
+    if origin is Any or (loaded, origin) == (int, float) or {loaded, origin} <= _EXACT_NUMBERS:
         return True
+    if {loaded, origin} == {date, datetime}:  # One extends the other, but they are never equal.
+        return False
     try:
-        return issubclass(loaded, origin) and (loaded, origin) not in _UNFIT_SUBCLASSES
+        return issubclass(loaded, origin) or _only_marks(origin, loaded)
     except TypeError:  # a `TypedDict`, a protocol or a type variable
         return issubclass(loaded, dict) or not hasattr(origin, "__total__")
+
+
+def _only_marks(declared: type[Any], loaded: type[Any]) -> bool:
+    """Tell whether a class has no values of its own, as `class Email(str)` or `EmailStr` has."""
+    if NoneType in (declared, loaded) or _is_enum(declared) or is_dataclass(declared):
+        return False
+    if issubclass(declared, loaded):
+        return declared.__eq__ is loaded.__eq__
+    return hasattr(declared, "__get_pydantic_core_schema__") and declared.__eq__ is object.__eq__

@@ -205,7 +205,7 @@ class IdentityMap(ABC, Generic[D]):
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
         """Mark a DTO to be written, and record its new events."""
-        self._convert_texts(dto)
+        self._convert_fields(dto)
         entry = self._record_events_and_bump_version(dto, events)
         if entry.dto is None:
             self._created.append(entry)
@@ -544,8 +544,8 @@ class IdentityMap(ABC, Generic[D]):
         """Return a DTO with the values that `_hand_out` has returned."""
         return dto
 
-    def _convert_texts(self, dto: D) -> None:
-        """Give the next command the declared type where a handler has assigned its text."""
+    def _convert_fields(self, dto: D) -> None:
+        """Give the next command the declared type where a handler has assigned a stored value."""
 
     def _set_version(self, dto: D, version: int) -> None:
         dto.version = version

@@ -8,8 +8,8 @@ from typing import Any
 import sqlalchemy as sa
 
 from domain.ids import AggregateId
+from persistence.aggregates.converted_fields import as_declared
 from persistence.aggregates.load_errors import AggregateLoader, AggregateLoadFailure, as_load_error
-from persistence.aggregates.text_fields import as_declared
 from persistence.columns import ValueObject
 from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.engine.database import Database

@@ -11,7 +11,7 @@ from sqlalchemy.types import TypeEngine
 
 from domain.ids import AggregateId
 from domain.plain_errors import plain_error
-from persistence.aggregates.text_fields import as_declared
+from persistence.aggregates.converted_fields import as_declared
 from persistence.engine.errors import is_ctrl_c, is_database_failure, underlying_error
 from persistence.engine.queries import ColumnInListCondition
 

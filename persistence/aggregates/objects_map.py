@@ -30,6 +30,7 @@ from sqlalchemy.orm.collections import collection_adapter
 from domain.aggregate_root import D
 from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
+from persistence.aggregates.converted_fields import convert_fields, converted_fields
 from persistence.aggregates.foreign_rows import has_foreign_table
 from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
@@ -47,7 +48,6 @@ from persistence.aggregates.row_changes import (
     changes_of_relationships,
 )
 from persistence.aggregates.stray_attributes import describe_stray_attribute
-from persistence.aggregates.text_fields import convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
@@ -79,7 +79,7 @@ class ObjectsMap(IdentityMap[D]):
         self._session = session
         classes = dto_class_and_child_classes(self.dto_class)
         self._foreign_classes = {each for each in classes if has_foreign_table(each)}
-        self._has_text_fields = any(text_fields(inspect(each)) for each in classes)
+        self._has_converted_fields = any(converted_fields(inspect(each)) for each in classes)
         self._has_mutable_columns = any(map(_has_mutable_column, classes))
         self._stored_values = StoredValues(session)
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
@@ -272,9 +272,9 @@ class ObjectsMap(IdentityMap[D]):
                 self._session.expunge(child)
         self._session.delete(dto)
 
-    def _convert_texts(self, dto: D) -> None:
-        for state in orm_states_of_dto_and_children(dto) if self._has_text_fields else ():
-            convert_texts(state.dict, text_fields(state.mapper))
+    def _convert_fields(self, dto: D) -> None:
+        for state in orm_states_of_dto_and_children(dto) if self._has_converted_fields else ():
+            convert_fields(state.dict, converted_fields(state.mapper))
 
     @contextmanager
     def _preserving_unknown_json_keys(

@@ -10,6 +10,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from domain.ids import AggregateId
+from persistence.aggregates.converted_fields import as_declared
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -17,7 +18,6 @@ from persistence.aggregates.load_errors import (
     LoadedAggregates,
 )
 from persistence.aggregates.stored_ids import SortedIdReader, find_unreachable
-from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition

@@ -11,8 +11,8 @@ from typing import Any
 
 import sqlalchemy as sa
 
+from persistence.aggregates.converted_fields import converted_fields
 from persistence.aggregates.mapping_checks import mapped_columns
-from persistence.aggregates.text_fields import text_fields
 from persistence.columns import (
     Choice,
     Duration,
@@ -40,8 +40,8 @@ def stored_forms(dto_class: type[Any], dialect_name: str) -> dict[str, list[Conv
             continue
         if check := get_value_check_of_column(column, dialect_name):
             steps = [check.convert, *steps]
-        if typed_text := text_fields(mapper).get(name):
-            steps = [typed_text.to_text, *steps, typed_text.from_text]
+        if conversion := converted_fields(mapper).get(name):
+            steps = [conversion.to_stored, *steps, conversion.from_stored]
         forms[name] = steps
     return forms
 

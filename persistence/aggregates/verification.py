@@ -8,7 +8,8 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
 from domain.ids import AggregateId
-from persistence.aggregates.field_types import WrongType, find_unfit_columns, find_unfit_values
+from persistence.aggregates.converted_fields import enable_conversions
+from persistence.aggregates.field_types import WrongType, find_unfit_values
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadFailure,
@@ -20,7 +21,6 @@ from persistence.aggregates.objects_map import (
     orm_states_of_dto_and_children,
 )
 from persistence.aggregates.stored_ids import find_unreachable, read_ids_in_stored_order
-from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import original_json_by_field
 from persistence.columns.value_objects import OriginalStoredJson, recording_original_json_on_load
 from persistence.engine.database import Database
@@ -77,9 +77,7 @@ def verify_stored_aggregates_by_page(
     Raises:
         PersistenceError: The database cannot be read.
     """
-    enable_text_conversions(dto_class)
-    if unfit_columns := find_unfit_columns(dto_class):
-        yield AggregatePageCheckResult(0, list(unfit_columns))
+    enable_conversions(dto_class)
     start = None
     while True:
         with translate_driver_errors(), database.engine.connect() as connection:
@@ -125,7 +123,7 @@ def _verify_page_of_aggregates(
         for aggregate_id, dto in dtos.items():
             if recorded:
                 problems += _find_unknown_json_keys(dto, recorded)
-            problems += _find_wrong_types(dto_class, dto)
+            problems += _find_wrong_types(dto)
             try:
                 make_aggregate(dto)
             except BaseException as error:
@@ -140,12 +138,9 @@ def _verify_page_of_aggregates(
     return sorted(problems, key=attrgetter("aggregate_id"))
 
 
-def _find_wrong_types(dto_class: type, dto: Any) -> Iterator[WrongType]:
-    """Yield an aggregate's values of another type, except in columns that are reported whole."""
-    reported = {problem.place for problem in find_unfit_columns(dto_class)}
+def _find_wrong_types(dto: Any) -> Iterator[WrongType]:
     for state in orm_states_of_dto_and_children(dto):
-        problems = find_unfit_values(state.obj(), dto.id)
-        yield from (problem for problem in problems if problem.place not in reported)
+        yield from find_unfit_values(state.obj(), dto.id)
 
 
 def _find_unknown_json_keys(

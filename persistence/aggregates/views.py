@@ -11,12 +11,12 @@ from domain import Views
 from domain.ids import AggregateId, is_possible_id
 from domain.plain_errors import plain_error
 from domain.query_handler import V, check_filter_names
+from persistence.aggregates.converted_fields import as_declared
 from persistence.aggregates.id_columns import id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadError,
 )
-from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import is_database_failure, translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition

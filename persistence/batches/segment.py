@@ -16,6 +16,8 @@ from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
 from persistence.aggregates import hooks
 from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
+from persistence.aggregates.converted_fields import enable_conversions
+from persistence.aggregates.field_types import check_field_types
 from persistence.aggregates.identity_map import IdentityMap, SavedEvent
 from persistence.aggregates.mapping_checks import (
     check_dto_table_mapping,
@@ -26,7 +28,6 @@ from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_c
 from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
-from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.proof.doubts import Doubt
@@ -160,7 +161,8 @@ class Segment:
 
     def _create_identity_map(self, dto_class: Any, name: str, removable: bool) -> IdentityMap[Any]:
         check_dto_table_mapping(dto_class)
-        enable_text_conversions(dto_class)  # first, so that the checks see the text
+        check_field_types(dto_class)
+        enable_conversions(dto_class)  # first, so that the checks see the stored values
         enable_value_checks_before_write(dto_class)
         removed_versions = None
         if removable:

@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable
 from datetime import date, datetime, timedelta
 from decimal import Decimal, InvalidOperation
+from enum import Enum
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -100,6 +101,16 @@ def _json_string_converter(
     return ScalarJsonConverter(python_type, to_text, read)
 
 
+class _IntJsonConverter(PlainJsonConverter):
+    """A JSON converter for integers. It also accepts an `IntEnum`, which equals its number."""
+
+    def write(self, value: Any) -> Any:
+        if type(value) is int:
+            return value
+        is_member = isinstance(value, Enum) and isinstance(value, int)
+        return super().write(int(value) if is_member else value)
+
+
 class _FloatJsonConverter(JsonConverter):
     """A JSON converter for finite floats. It also accepts an int that a float holds exactly."""
 
@@ -119,7 +130,7 @@ class _FloatJsonConverter(JsonConverter):
 
 SCALAR_TYPES: dict[type, StoredForms] = {
     str: StoredForms(sa.Text, PlainJsonConverter(str, str, _str_from_json)),
-    int: StoredForms(sa.BigInteger, PlainJsonConverter(int, int, _int_from_json)),
+    int: StoredForms(sa.BigInteger, _IntJsonConverter(int, int, _int_from_json)),
     bool: StoredForms(sa.Boolean, PlainJsonConverter(bool, bool, _bool_from_json)),
     float: StoredForms(FiniteFloat, _FloatJsonConverter()),
     Decimal: StoredForms(ExactDecimal, ScalarJsonConverter(Decimal, str, _decimal_from_json)),

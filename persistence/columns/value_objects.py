@@ -22,9 +22,9 @@ class ValueObject(sa.TypeDecorator[T]):
     """A column type that stores a value object, or a collection, as JSON text.
 
     It accepts the types that a field may have, and dataclasses and collections of them. Each value
-    must have exactly its declared type, except that an `int` may stand for a `float`. `None` is
-    accepted only where the type is `X | None` or `JsonValue`. As the whole value it is stored as
-    NULL, so such a column must be nullable.
+    must have exactly its declared type, except that an `int` may stand for a `float`, and an
+    `IntEnum` for an `int`. `None` is accepted only where the type is `X | None` or `JsonValue`. As
+    the whole value it is stored as NULL, so such a column must be nullable.
 
     Equal values are written as equal text, so that SQL can compare them with `==`, but a dictionary
     keeps the order of its keys. A decimal that declares its places is stored with all of them. A

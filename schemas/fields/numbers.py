@@ -3,6 +3,7 @@
 import decimal
 import re
 import sys
+from enum import Enum
 from typing import Any
 
 from schemas.fields import json_numbers
@@ -41,7 +42,9 @@ class Integer(Field[int]):
         return {"type": "integer", **limits, "examples": [self._example]}
 
     def to_wire(self, value: int) -> int:
-        """Return an outgoing value if it is an `int` (not `bool`) in the field's range."""
+        """Return an outgoing value if it is an `int` or an `IntEnum` (no `bool`) in the range."""
+        if type(value) is not int and isinstance(value, Enum) and isinstance(value, int):
+            value = int(value)
         if type(value) is not int or not self._min <= value <= self._max:
             raise self.unwritable()
         return value

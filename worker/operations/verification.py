@@ -54,16 +54,15 @@ def aggregate_problem_to_json(
       commands fails, and snapshots leave it out. Other aggregates are not affected.
     - `unknown-parts`: A part of a value object was renamed or removed. It stays stored while the
       value is unchanged. A command that changes the value loses it, and logs a warning.
-    - `wrong-type`: The handler gets a value of another type than its DTO declares, as with an enum
-      in an `Integer` column, or a NULL in a field that is not optional. `id` is null if that holds
-      for every row.
+    - `wrong-type`: The handler gets a value of another type than its DTO declares, as with a NULL
+      in a field that is not optional, or with a column type of your own.
     - `wrong-shard`: The aggregate was stored before `SHARD_KEYS` was set. No command reaches it,
       and its owner can create it again.
 
     JSON keys:
         aggregate (string): The type of the aggregate.
         table (string): The table that has the value.
-        id (string or integer or null): The id of the aggregate; null if every row has the problem.
+        id (string or integer): The id of the aggregate.
         field (string or null): The field that has the value, if it is known.
         problem (string): The kind of problem.
         reason (string): Its description, which may quote a stored value.
@@ -142,8 +141,7 @@ def _build_stored_aggregate_warning(
             code="foreign-aggregates",
         )
     if isinstance(example, WrongType):
-        rows = "" if example.aggregate_id is None else f" That is so {scope}."
-        return StoredAggregateWarning(f"{example.reason}{rows}", WRONG_TYPE_REMEDY)
+        return StoredAggregateWarning(f"{example.reason} That is so {scope}.", WRONG_TYPE_REMEDY)
     if isinstance(example, UnknownStoredJsonKeys):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."

@@ -193,9 +193,9 @@ def test_the_reason_names_class_field_and_types_but_no_value(write_path):
 )
 def test_a_written_column_does_not_change_a_value(database, column_type, value):
     columns = [sa.Column("value", column_type)]
-    aggregate = record_aggregate({"value": str}, stored={"value": value}, columns=columns)
-    records = Records(database, aggregate)
-    expected = [] if is_refused(records, [{"value": ""}]) else [value]
+    fields = {"value": column_type.python_type}
+    records = Records(database, record_aggregate(fields, stored={"value": value}, columns=columns))
+    expected = [] if is_refused(records, [{"value": BODY["moment"]}]) else [value]
     assert [view.value for view in records.views()] == expected
 
 
