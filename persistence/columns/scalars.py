@@ -7,6 +7,11 @@ from typing import Any
 import orjson
 import sqlalchemy as sa
 
+NO_TIME_ZONE_MESSAGE = (
+    "the datetime has no time zone: use self.now or datetime.now(UTC), and not datetime.utcnow() or"
+    " datetime.now()"
+)
+
 # SQLite numbers rows itself only where the key is exactly INTEGER.
 SerialKey = sa.BigInteger().with_variant(sa.Integer, "sqlite")
 """The column type for a 64-bit primary key that the database numbers automatically.
@@ -22,7 +27,7 @@ class Timestamp(sa.TypeDecorator[datetime]):
     """A column type that stores a `datetime` in UTC, and loads it with the time zone UTC.
 
     It behaves the same on PostgreSQL and on SQLite, which has no time zones. A `datetime` without a
-    time zone is taken as local time, and each process logs one warning for such a field of a DTO.
+    time zone is refused, also in a query.
 
     Avoid SQLAlchemy's `DateTime`, which has no time zone except with `timezone=True` on PostgreSQL.
     In a column without a zone, a time that is not in UTC is refused, and times are read back
@@ -39,11 +44,20 @@ class Timestamp(sa.TypeDecorator[datetime]):
 
     def process_bind_param(self, value: datetime | None, dialect: sa.Dialect) -> datetime | None:
         """Convert a time to UTC before it is stored."""
-        return value and value.astimezone(UTC)
+        if value is None or value.tzinfo is UTC:
+            return value
+        return require_time_zone(value).astimezone(UTC)
 
     def process_result_value(self, value: datetime | None, dialect: sa.Dialect) -> datetime | None:
         """Return a stored time with the time zone UTC."""
         return value and (value.astimezone(UTC) if value.tzinfo else value.replace(tzinfo=UTC))
+
+
+def require_time_zone(moment: datetime) -> datetime:
+    """Return a time, or raise `ValueError` if it has no zone."""
+    if moment.utcoffset() is None:
+        raise ValueError(NO_TIME_ZONE_MESSAGE)
+    return moment
 
 
 class FiniteFloat(sa.TypeDecorator[float]):

@@ -5,9 +5,8 @@ do not: a `Date` drops the time of a datetime, and an `Integer` stores the text 
 returns the value to store, or raises `TypeError` or `ValueError` if it would come back different.
 """
 
-import logging
 from collections.abc import Callable, Sequence
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from functools import cache, partial
 from typing import Any, NamedTuple, NoReturn
@@ -18,7 +17,7 @@ import sqlalchemy as sa
 from domain.durations import check_duration
 from persistence.columns import Duration, FiniteFloat, Timestamp
 from persistence.columns.decimals import DecimalLimits
-from persistence.columns.scalars import to_finite_float
+from persistence.columns.scalars import require_time_zone, to_finite_float
 from persistence.engine.errors import StatementRefused
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
@@ -28,8 +27,6 @@ DIALECTS = {
     url.get_backend_name(): url.get_dialect()()
     for url in map(sa.URL.create, ("postgresql+psycopg", "sqlite"))
 }
-
-_log = logging.getLogger(__name__)
 
 
 class ColumnValueCheck(NamedTuple):
@@ -95,7 +92,7 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     column_type = column.type.dialect_impl(dialect)
     is_postgresql = dialect.name == "postgresql"
     if isinstance(column_type, Timestamp):
-        return partial(_check_timestamp, column, "the host")
+        return _check_timestamp
     if isinstance(column_type, FiniteFloat):
         return to_finite_float
     if isinstance(column_type, Duration):
@@ -119,8 +116,8 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     if isinstance(column_type, sa.Date):
         return _check_date
     if isinstance(column_type, sa.DateTime):
-        check_zoned = partial(_check_timestamp, column, "the database's session")
-        return check_zoned if is_postgresql and column_type.timezone else _check_naive_datetime
+        keeps_zone = is_postgresql and column_type.timezone
+        return _check_datetime if keeps_zone else _check_naive_datetime
     return None
 
 
@@ -200,28 +197,20 @@ def _check_date(value: object) -> date:
     return value
 
 
-def _check_timestamp(column: sa.Column[Any], place: str, value: object) -> datetime:
+def _check_datetime(value: object) -> datetime:
     if not isinstance(value, datetime):
         raise _wrong_type_error("datetime", value)
-    if value.utcoffset() is None:
-        _warn_of_naive_datetime(column, place)
     return value
 
 
-@cache
-def _warn_of_naive_datetime(column: sa.Column[Any], place: str) -> None:
-    _log.warning(
-        "%s holds a datetime without a time zone, which is stored as if it were local time of %s."
-        " Give it a time zone: use datetime.now(UTC) instead of datetime.utcnow() or"
-        " datetime.now().",
-        column.info[_COLUMN_INFO_KEY_FOR_DTO_FIELD],
-        place,
-    )
+def _check_timestamp(value: object) -> datetime:
+    if type(value) is datetime and value.tzinfo is UTC:  # the usual case, without further calls
+        return value
+    return require_time_zone(_check_datetime(value))
 
 
 def _check_naive_datetime(value: object) -> datetime:
-    if not isinstance(value, datetime):
-        raise _wrong_type_error("datetime", value)
-    if value.utcoffset():
+    moment = _check_datetime(value)
+    if moment.utcoffset():
         raise ValueError("a DateTime column would drop the offset: use UTC, or a Timestamp column")
-    return value.replace(tzinfo=None)  # PostgreSQL would convert it to the zone of the session.
+    return moment.replace(tzinfo=None)  # PostgreSQL would convert it to the zone of the session.

@@ -10,7 +10,6 @@ import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.aggregates.mapping_checks import walk_mappers
-from persistence.columns import Timestamp
 from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.columns.durations import to_interval_text
 from persistence.engine.errors import UnsuitableDatabase
@@ -90,7 +89,7 @@ def default_for_old_rows(column: sa.Column[Any]) -> Default | None:
         return None
     try:
         value, reads_clock = _call_and_detect_clock_use(factory)
-        _require_database_round_trip(column.type, assume_local_time_zone(column.type, value))
+        _require_database_round_trip(column.type, value)
         samples = [value, *(factory() for _ in range(_DEFAULT_FACTORY_SAMPLE_COUNT))]
         texts = {stored_value_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
     except Exception as error:  # The factory and the class are the project's code.
@@ -135,12 +134,6 @@ def _has_literal(column_type: ColumnType) -> bool:
         unwrap_type_decorators(type_in_database(column_type, each)) for each in DIALECTS
     ]
     return not any(isinstance(each, _TYPES_WITHOUT_LITERAL) for each in stored_types)
-
-
-def assume_local_time_zone(column_type: ColumnType, value: Any) -> Any:
-    """Add the local time zone to a naive datetime for a timestamp column; keep other values."""
-    is_time = isinstance(column_type, Timestamp) and isinstance(value, datetime)
-    return value.astimezone() if is_time and value.tzinfo is None else value
 
 
 def _call_and_detect_clock_use(factory: DefaultValueFactory) -> tuple[Any, bool]:

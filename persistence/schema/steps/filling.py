@@ -11,7 +11,6 @@ from persistence.columns import metadata
 from persistence.schema.column_types import ColumnType, column_types_differ
 from persistence.schema.defaults import (
     DefaultValueFactory,
-    assume_local_time_zone,
     default_factory_of_column,
     stored_value_as_text,
 )
@@ -81,7 +80,7 @@ def fill_with_class_default(
                 " this migration was written. Before this step, add"
                 f' `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
             )
-        fill_column(table, column, field.column_type, field.default)
+        fill_column(table, column, field.column_type, field.factory)
     if sql_default is SqlDefault.FROM_CLASS:
         field = _find_field(table, column, column_type)
         default = field.sql_literal() if field else None
@@ -96,11 +95,8 @@ class _FieldWithDefault:
     column_type: ColumnType
     factory: DefaultValueFactory
 
-    def default(self) -> Any:
-        return assume_local_time_zone(self.column_type, self.factory())
-
     def sql_literal(self) -> str | None:
-        value = self.default()
+        value = self.factory()
         if value is None:
             return None
         text = stored_value_as_text(self.column_type, value, op.get_bind().dialect)

@@ -1,6 +1,5 @@
 """A value that a handler stores or publishes arrives unchanged, or the attempt fails."""
 
-import logging
 import time
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta, timezone
@@ -16,6 +15,8 @@ import sqlalchemy as sa
 
 from domain import JsonValue
 from domain.messages import CommandRejected
+from persistence import Timestamp, UnitOfWork
+from persistence.batches.batch import Batch
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.errors import StatementRefused
 from persistence.tables import retries
@@ -26,6 +27,7 @@ from tests.support.records import Records, record_aggregate
 
 ID = UUID("123e4567-e89b-12d3-a456-426614174000")
 NOON = datetime(2026, 1, 31, 12, tzinfo=UTC)
+NAIVE_NOON = NOON.replace(tzinfo=None)
 NOON_IN_BERLIN = NOON.replace(tzinfo=timezone(timedelta(hours=1)))
 
 
@@ -246,19 +248,56 @@ def host_in_berlin():
     time.tzset()
 
 
-@pytest.mark.usefixtures("host_in_berlin")
-def test_a_naive_datetime_is_local_time_and_causes_one_warning(write_path, caplog):
+def test_a_naive_datetime_is_refused(write_path):
     records, stored, bodies = write_path
-    with caplog.at_level(logging.WARNING):
+    stored["moment"] = NAIVE_NOON
+    with pytest.raises(StatementRefused, match=r"RecordDTO\.moment .* datetime\.now\(UTC\)"):
         records.put(*bodies)
-        assert caplog.messages == []
-        stored["moment"] = NOON.replace(tzinfo=None)
-        records.put(*bodies)
-        records.put(*bodies)
-    assert records.views()[0].moment == NOON_IN_BERLIN
-    (warning,) = caplog.messages
-    assert "RecordDTO.moment" in warning
-    assert "datetime.now(UTC)" in warning
+
+
+@pytest.mark.parametrize("way", ["insert", "statement", "default", "filter"])
+def test_a_timestamp_takes_no_naive_datetime_in_sql(database, way):
+    at = sa.Column("at", Timestamp, default=lambda: NAIVE_NOON)
+    table = sa.Table("visits", sa.MetaData(), at)
+    table.create(database.engine)
+
+    def use(unit):
+        if way == "statement":
+            unit.session.execute(table.insert().values(at=NAIVE_NOON))
+        elif way == "filter":
+            unit.session.execute(table.select().where(at < NAIVE_NOON))
+        else:
+            for _ in range(2):
+                unit.insert(table, {"at": NAIVE_NOON} if way == "insert" else {})
+
+    with pytest.raises((StatementRefused, sa.exc.StatementError), match="has no time zone"):
+        commit(database, use)
+
+
+def commit(database, use):
+    with Batch(database, "tests") as batch:
+        use(UnitOfWork(batch))
+        batch.commit()
+
+
+def test_a_list_of_views_takes_no_naive_datetime(sqlite):
+    records = Records(sqlite, record_aggregate({"moment": datetime}))
+    with pytest.raises(StatementRefused, match="has no time zone"):
+        records.component.aggregates[0].views(sqlite).list(moment=NAIVE_NOON)
+
+
+@pytest.mark.usefixtures("host_in_berlin")
+@pytest.mark.parametrize("has_zone", [False, True])
+def test_a_column_of_an_application_takes_a_naive_datetime(database, has_zone):
+    columns = [
+        sa.Column("moment", sa.DateTime(timezone=has_zone)),
+        sa.Column("created_at", sa.DateTime(timezone=has_zone), default=lambda: NAIVE_NOON),
+    ]
+    stored = {"moment": NAIVE_NOON}
+    aggregate = record_aggregate({"moment": datetime}, stored=stored, columns=columns)
+    Records(database, aggregate).put({"moment": BODY["moment"]})
+    (row,) = database.read(sa.select(*columns))
+    assert [each.replace(tzinfo=UTC) for each in row] == [NOON, NOON]
 
 
 @pytest.mark.parametrize(
