@@ -48,9 +48,9 @@ class Mapping:
         with dashes, or without them in a column of 32 characters. The start refuses any other
         column whose values would not equal those of its field, such as a list for a tuple.
     - SQLAlchemy's `composite` works. So does a `TypeDecorator` of your own, which is fast if it
-        decorates a plain type of SQLAlchemy. The values of such a type, or of a `JSON` column, are
-        not checked. If it gives a column without a zone a time with an offset, PostgreSQL drops
-        the offset in a bulk write, and converts the time in any other statement.
+        decorates a plain type of SQLAlchemy. The attempt fails if it passes on what its column
+        would change, such as a time with an offset for a column without a zone, or a list for a
+        text. The values of a `JSON` column are not checked.
     - Only a UUID id can have a type of your own. Stored as text, it needs the collation `C`
         too. If it is stored in another order than UUIDs have, each page of a snapshot reads all
         ids.

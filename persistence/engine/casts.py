@@ -3,11 +3,10 @@
 There, PostgreSQL casts a value to its column's type. From JSON or COPY, it parses the value's text.
 """
 
-import logging
 from collections.abc import Sequence
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache, lru_cache
+from functools import lru_cache
 from typing import Any
 from uuid import UUID
 
@@ -18,7 +17,6 @@ from sqlalchemy.types import TypeEngine
 
 from persistence.columns.custom_types import is_custom
 from persistence.engine import row_encoding
-from persistence.engine.errors import StatementRefused
 
 # For each SQL type, the Python classes that PostgreSQL stores alike from text and by a cast.
 _CLASSES_WITHOUT_CAST: dict[type, tuple[type, ...]] = {
@@ -33,8 +31,6 @@ _CLASSES_WITHOUT_CAST: dict[type, tuple[type, ...]] = {
     sa.Uuid: (UUID, str),
 }
 
-_log = logging.getLogger(__name__)
-
 
 @lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
 def custom_column_keys(table: sa.Table) -> tuple[str, ...]:
@@ -43,26 +39,20 @@ def custom_column_keys(table: sa.Table) -> tuple[str, ...]:
 
 
 def needs_casts(table: sa.Table, rows: Sequence[dict[str, Any]]) -> bool:
-    """Check the values that custom types would send to PostgreSQL, and tell if one needs a cast.
+    """Tell whether a value that a custom type would send to PostgreSQL needs a cast.
 
     Raises:
-        StatementRefused: A type does not accept a value, or a cast in place of a bulk write would
-            round it.
+        StatementRefused: A type does not accept a value.
     """
-    is_needed = False
     for key in custom_column_keys(table):
         if key not in rows[0]:
             continue
-        sql_type = _sql_type(table, key)
         values = [each for each in row_encoding.driver_values(table, key, rows) if each is not None]
-        if _has_no_zone(sql_type) and any(map(_has_offset, values)):
-            _warn_of_offset(table.c[key])
         if not row_encoding.can_send_rows_as_json(table):
-            is_needed = True
-        elif not set(map(type, values)).issubset(_classes_without_cast(sql_type)):
-            _refuse_rounding(table.c[key], sql_type, values)
-            is_needed = True
-    return is_needed
+            return True
+        if not set(map(type, values)).issubset(_classes_without_cast(_sql_type(table, key))):
+            return True
+    return False
 
 
 def _sql_type(table: sa.Table, key: str) -> TypeEngine[Any]:
@@ -77,38 +67,6 @@ def _classes_without_cast(sql_type: TypeEngine[Any]) -> tuple[type, ...]:
     return ()
 
 
-def _refuse_rounding(column: sa.Column[Any], sql_type: TypeEngine[Any], values: list[Any]) -> None:
-    if isinstance(sql_type, sa.Integer) and any(map(_has_fraction, values)):
-        raise StatementRefused(
-            f"Column {column} cannot take a value: its type gives a number that is not whole."
-        )
-
-
-def _has_fraction(value: object) -> bool:
-    if not isinstance(value, Decimal | float):
-        return False
-    return Decimal(value) != Decimal(value).to_integral_value()
-
-
-def _has_no_zone(sql_type: TypeEngine[Any]) -> bool:
-    is_naive_time = isinstance(sql_type, sa.DateTime) and not sql_type.timezone
-    return is_naive_time or isinstance(sql_type, sa.Date)
-
-
-def _has_offset(value: object) -> bool:
-    return isinstance(value, datetime) and bool(value.utcoffset())
-
-
-@cache
-def _warn_of_offset(column: sa.Column[Any]) -> None:
-    _log.warning(
-        "%s has no time zone, but its type passes on a time with an offset. A bulk write stores"
-        " 12:00+02:00 as 12:00, and an ordinary statement converts it to the zone of the session."
-        " Let the type return a value without a zone.",
-        column,
-    )
-
-
 def ordinary_parameter(table: sa.Table, key: str) -> sa.BindParameter[Any]:
     """Return a column's parameter for an ordinary statement that stands in for a bulk write."""
     column_type = table.c[key].type
@@ -119,7 +77,7 @@ def ordinary_parameter(table: sa.Table, key: str) -> sa.BindParameter[Any]:
 class _TimesAsText(sa.TypeDecorator[Any]):
     """Sends another type's times to PostgreSQL as a bulk write does, so that none is converted.
 
-    If that type adds an offset when it loads, a converted time would move with each save.
+    PostgreSQL would move a time in UTC to the session's zone, if its column has no zone.
     """
 
     impl = sa.types.NullType

@@ -19,8 +19,10 @@ from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.columns.custom_types import is_custom
 from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
+from persistence.engine.custom_values import custom_value_check
 from persistence.engine.database import Transaction
 from persistence.engine.statements import is_expression, names_table
+from persistence.engine.value_checks import DIALECTS, ColumnValueCheck
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
 _MAX_IDENTIFIER_BYTES = 63  # PostgreSQL cuts a longer one, which then matches no key of the JSON.
@@ -75,6 +77,7 @@ class RowBuffer:
         Raises:
             TypeError: The target is neither, or a value is an SQL expression.
             ValueError: The target has no column for a value.
+            StatementRefused: A column would change what its custom type passes on.
         """
         table, column_keys = _table_and_column_keys(target)
         if not values.keys() <= column_keys.keys():
@@ -84,6 +87,8 @@ class RowBuffer:
             column_keys[name]: value if isinstance(value, IMMUTABLE_TYPES) else _copy(name, value)
             for name, value in values.items()
         }
+        for key, check in _custom_checks(table, self._transaction.database.engine.name).items():
+            check.apply(row.get(key))
         self._rows.append(NewRow(table, row))
         self._tables.add(table)
         self._tables_of_command.add(table)
@@ -217,6 +222,15 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
         )
     columns = {name: each for name, each in mapper.columns.items() if isinstance(each, sa.Column)}
     return table, {name: column.key for name, column in columns.items()}
+
+
+@lru_cache(_MAX_CACHED_TABLES)
+def _custom_checks(table: sa.Table, dialect_name: str) -> dict[str, ColumnValueCheck]:
+    return {
+        column.key: ColumnValueCheck(f"{table.name}.{column.name}", check)
+        for column in table.columns
+        if (check := custom_value_check(column.type, DIALECTS[dialect_name]))
+    }
 
 
 def _suits_json(table: sa.Table, rows: Sequence[RowValues]) -> bool:

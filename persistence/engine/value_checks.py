@@ -18,6 +18,7 @@ from domain.durations import check_duration
 from persistence.columns import Duration, FiniteFloat, Timestamp
 from persistence.columns.decimals import DecimalLimits
 from persistence.columns.scalars import require_time_zone, to_finite_float
+from persistence.engine.custom_values import custom_value_check
 from persistence.engine.errors import StatementRefused
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
@@ -100,7 +101,7 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     if is_plain_numeric(column.type):
         return _numeric_check(column_type, dialect) if is_postgresql else _refuse_decimal_on_sqlite
     if not type(column_type).__module__.startswith("sqlalchemy."):
-        return None  # a project's own type decides which values it takes
+        return custom_value_check(column.type, dialect)
     if isinstance(column_type, sa.Integer):
         return _check_integer
     if is_float_type(column_type):

@@ -88,10 +88,13 @@ class Cents(sa.TypeDecorator):
 
 
 class LocalTime(sa.TypeDecorator):
-    """Passes an offset on to a column without a zone, and adds it again when it loads."""
+    """Stores the local time in a column without a zone, and adds the offset when it loads."""
 
     impl = sa.DateTime
     cache_ok = True
+
+    def process_bind_param(self, value, dialect):
+        return value and value.astimezone(PRAGUE_SUMMER).replace(tzinfo=None)
 
     def process_result_value(self, value, dialect):
         return value and value.replace(tzinfo=PRAGUE_SUMMER)
@@ -102,6 +105,9 @@ class LocalDay(sa.TypeDecorator):
 
     impl = sa.Date
     cache_ok = True
+
+    def process_bind_param(self, value, dialect):
+        return value and value.replace(tzinfo=None)
 
     def process_result_value(self, value, dialect):
         return value and datetime.combine(value, time(), PRAGUE_SUMMER)

@@ -239,7 +239,7 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
     backlog = [command("Create", each) for each in many]
     backlog += [command("UpdateValue", each, value="12.50") for each in many]
 
-    consumer = project.apply(backlog)
+    project.apply(backlog)
     project.apply([command("UpdateValue", one, value="12.50")])
     project.apply([command("UpdateValue", one, value="12.50")])
     project.apply([command("UpdateValue", none, value="")])
@@ -253,5 +253,4 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
     ]
     assert project.system.count("orders", "day = '2030-06-01'") == 149
     assert project.system.count("orders", "is_paid = 1") == 148
-    assert consumer.log().count("orders.due has no time zone") == 1
-    assert project.system.count("retries", "error LIKE '%orders.price cannot take a value%'") == 1
+    assert project.system.count("retries", "error LIKE '%OrderDTO.price cannot be stored%'") == 1

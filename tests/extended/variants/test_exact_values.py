@@ -22,6 +22,7 @@ from persistence.engine.errors import StatementRefused
 from persistence.tables import retries
 from schemas.base import EventSchema
 from tests.support.component import rows
+from tests.support.custom_types import LocalTime
 from tests.support.messages import codec
 from tests.support.records import Records, record_aggregate
 
@@ -298,6 +299,75 @@ def test_a_column_of_an_application_takes_a_naive_datetime(database, has_zone):
     Records(database, aggregate).put({"moment": BODY["moment"]})
     (row,) = database.read(sa.select(*columns))
     assert [each.replace(tzinfo=UTC) for each in row] == [NOON, NOON]
+
+
+def own_type(sql_type, write=lambda value: value, read=lambda value: value):
+    class Own(sa.TypeDecorator):
+        impl = sql_type
+        cache_ok = True
+
+        def process_bind_param(self, value, dialect):
+            return None if value is None else write(value)
+
+        def process_result_value(self, value, dialect):
+            return None if value is None else read(value)
+
+    return Own()
+
+
+@pytest.fixture(params=["one", "many", "orm", "insert"])
+def store_by_own_type(request, database):
+    """Return a function that stores a value in a column of some type, and loads it."""
+
+    def store(column_type, value):
+        column = sa.Column("value", column_type)
+        if request.param == "insert":
+            table = sa.Table("visits", sa.MetaData(), column)
+            table.create(database.engine)
+            commit(database, lambda unit: unit.insert(table, {"value": value}))
+        else:
+            default = "0" if request.param == "orm" else None
+            columns = [column, sa.Column("count", sa.BigInteger, server_default=default)]
+            fields = {"value": str, "count": int}
+            aggregate = record_aggregate(fields, stored={"value": value}, columns=columns)
+            count = MIN_ROWS_FOR_COPY if request.param == "many" else 1
+            Records(database, aggregate).put(*[{"value": "", "count": 1}] * count)
+        return database.read(sa.select(column))[0][0]
+
+    return store
+
+
+@pytest.mark.parametrize(
+    ("column_type", "value"),
+    [
+        (own_type(sa.DateTime), NOON_IN_BERLIN),
+        (own_type(own_type(sa.DateTime), datetime.fromisoformat), "2026-01-31T12:00+02:00"),
+        (own_type(sa.Time), NOON_IN_BERLIN.timetz()),
+        (own_type(sa.Date), NAIVE_NOON),
+        (own_type(sa.Text), ["a", "b c"]),
+        (own_type(sa.String(20), tuple), "ab"),
+        (own_type(sa.Integer, lambda amount: amount * 100), Decimal("0.125")),
+    ],
+)
+def test_an_own_type_passes_on_nothing_that_would_change(store_by_own_type, column_type, value):
+    with pytest.raises(StatementRefused, match=r"\.value cannot be stored exactly: .* passes on"):
+        store_by_own_type(column_type, value)
+
+
+@pytest.mark.parametrize(
+    ("column_type", "value"),
+    [
+        (own_type(sa.DateTime, read=lambda time: time.replace(tzinfo=UTC)), NOON),
+        (LocalTime(), NOON_IN_BERLIN),
+        (own_type(Timestamp), NOON_IN_BERLIN),
+        (own_type(sa.Text, ",".join, lambda text: text.split(",")), ["a", "b c"]),
+        (own_type(sa.JSON), ["a", "b c"]),
+        (own_type(sa.Text, read=int), 7),
+        (own_type(sa.Integer, lambda price: price * 100, lambda cents: round(cents) / 100), 19.99),
+    ],
+)
+def test_an_own_type_may_rely_on_a_cast_that_loses_nothing(store_by_own_type, column_type, value):
+    assert store_by_own_type(column_type, value) == value
 
 
 @pytest.mark.parametrize(
