@@ -1,9 +1,12 @@
 """Finds the column at fault when a type refuses a value. SQLAlchemy's error names no column."""
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any
 
 import sqlalchemy as sa
+
+from persistence.columns import Timestamp
 
 
 def mark_refusing_column(
@@ -16,9 +19,21 @@ def mark_refusing_column(
     for table in tables:
         for column in table.columns if table.name in str(error.statement) else ():
             values = [row[column.key] for row in rows if column.key in row]
+            if not values and isinstance(column.type, Timestamp):
+                values = _default_times(column)
             if _refuses_any(column, values, dialect, type(error.orig)):
                 vars(error)["refusing_column"] = f"{table.name}.{column.name}"
                 return
+
+
+def _default_times(column: sa.Column[Any]) -> list[Any]:
+    """Compute the times that SQLAlchemy fills in, since its error does not have them."""
+    times = []
+    for default in (column.default, column.onupdate):
+        if isinstance(default, sa.ColumnDefault) and not default.is_clause_element:
+            with suppress(Exception):  # The function may need the context of a statement.
+                times.append(default.arg(None) if default.is_callable else default.arg)
+    return times
 
 
 def _refuses_any(

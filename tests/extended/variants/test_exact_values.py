@@ -18,7 +18,7 @@ from domain.messages import CommandRejected
 from persistence import Timestamp, UnitOfWork
 from persistence.batches.batch import Batch
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
-from persistence.engine.errors import StatementRefused
+from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.tables import retries
 from schemas.base import EventSchema
 from tests.support.component import rows
@@ -271,7 +271,7 @@ def test_a_timestamp_takes_no_naive_datetime_in_sql(database, way):
             for _ in range(2):
                 unit.insert(table, {"at": NAIVE_NOON} if way == "insert" else {})
 
-    with pytest.raises((StatementRefused, sa.exc.StatementError), match="has no time zone"):
+    with pytest.raises((PersistenceError, sa.exc.StatementError), match=r"(?s)visits.*zone|zone.*visits"):
         commit(database, use)
 
 
