@@ -325,7 +325,7 @@ class ColumnsMap(IdentityMap[D]):
         if is_recreated or not (self._originals or self._oversized_by_id):
             return values
         originals = self._originals.get(entry.key, {})
-        merged = merge_fields_with_stored_json(entry.dto, entry.key, originals, self.lost_parts)
+        merged = merge_fields_with_stored_json(entry.dto, originals, self._is_schema_newer)
         for name, value in merged.items():
             values[self._column_keys[name]] = value
         for name, number in self._oversized_by_id.get(entry.key, {}).items():

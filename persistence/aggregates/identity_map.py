@@ -27,7 +27,6 @@ from persistence.aggregates.load_errors import (
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.row_changes import RowChange
 from persistence.aggregates.stray_attributes import describe_stray_attribute
-from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
@@ -133,6 +132,7 @@ class IdentityMap(ABC, Generic[D]):
     _saved_events: list[SavedEvent]  # of the current command, also those of other types
     # The maps that `begin_command` must reset, as the keys. Each adds itself when it is used.
     _active_maps: dict["IdentityMap[Any]", None]
+    _is_schema_newer: Callable[[], bool]  # It asks the database.
 
     def __post_init__(self) -> None:
         self._id_type = _id_type_of_mapped_dto(self.dto_class)
@@ -148,7 +148,6 @@ class IdentityMap(ABC, Generic[D]):
         self._locked_by_command: dict[AggregateId, int | None] = {}  # with the loaded version
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
-        self.lost_parts: list[DroppedJsonKeys] = []
 
     def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates, in the order of their ids.

@@ -293,7 +293,7 @@ class ObjectsMap(IdentityMap[D]):
                         if name not in state.unmodified
                     }
                     merged = merge_fields_with_stored_json(
-                        state.obj(), entry.key, originals, self.lost_parts
+                        state.obj(), originals, self._is_schema_newer
                     )
                     for name, value in merged.items():
                         replaced.append((state, name, state.dict[name]))

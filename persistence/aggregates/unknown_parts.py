@@ -1,25 +1,17 @@
 """Preserves keys in the stored JSON of value objects that the current classes do not declare."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from domain.ids import AggregateId
 from persistence.aggregates.load_errors import table_name_of_mapped_class
 from persistence.columns.value_objects import OriginalStoredJson, PreEncodedJsonText, ValueObject
+from persistence.engine.errors import StatementRefused
 
 OriginalJsonByField = dict[str, OriginalStoredJson]  # by the name of the field
-
-
-class DroppedJsonKeys(NamedTuple):
-    """A record of unknown JSON keys, such as `address.zip`, lost when their value was changed."""
-
-    table: str
-    aggregate_id: AggregateId
-    parts: list[str]
 
 
 def original_json_by_field(
@@ -35,18 +27,25 @@ def original_json_by_field(
 
 
 def merge_fields_with_stored_json(
-    dto: Any, aggregate_id: AggregateId, originals: OriginalJsonByField, lost: list[DroppedJsonKeys]
+    dto: Any, originals: OriginalJsonByField, is_schema_newer: Callable[[], bool]
 ) -> dict[str, PreEncodedJsonText | None]:
-    """Merge a DTO's value objects with their stored JSON, by field; add dropped keys to `lost`."""
+    """Merge a DTO's value objects with their stored JSON, by field.
+
+    Raises:
+        StatementRefused: A changed value would lose parts that a newer release may have added.
+    """
     values = {}
     for name, original in originals.items():
         merge = original.merge(name, getattr(dto, name))
         values[name] = merge.value
-        if merge.lost_parts:
-            lost.append(
-                DroppedJsonKeys(
-                    table_name_of_mapped_class(type(dto)), aggregate_id, merge.lost_parts
-                )
+        # Without a newer release, the project has removed those parts on purpose.
+        if merge.lost_parts and is_schema_newer():
+            table = table_name_of_mapped_class(type(dto))
+            raise StatementRefused(
+                f"A change of {table}.{name} would lose {', '.join(merge.lost_parts)}, which this"
+                " release does not know. A newer release has migrated the database: let that one"
+                " apply the command. To stay with this release, run the newer one's"
+                " `alembic downgrade`."
             )
     return values
 

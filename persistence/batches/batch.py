@@ -10,7 +10,6 @@ from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError
 
 from domain.context import CommandContext
-from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import ProjectSession, Segment
 from persistence.dead_letters.store import DeadLetterStore
@@ -63,7 +62,6 @@ class Batch(AbstractContextManager["Batch"]):
         self.session_request_count = 0
         self.is_unit_a_key = False
         self._catalogue: Catalogue | None = None
-        self._earlier_lost_parts: list[DroppedJsonKeys] = []
         self._earlier_needed_savepoints = False
         self._has_used_earlier_segment = False
         self.inbox = Inbox(self.transaction, component)
@@ -89,11 +87,6 @@ class Batch(AbstractContextManager["Batch"]):
         """The session of the current segment."""
         self.session_request_count += 1
         return self.segment.project_session
-
-    @property
-    def lost_parts(self) -> list[DroppedJsonKeys]:
-        """The JSON keys of stored value objects that this transaction has dropped."""
-        return self._earlier_lost_parts + self.segment.lost_parts
 
     @property
     def needed_savepoints(self) -> bool:
@@ -140,7 +133,6 @@ class Batch(AbstractContextManager["Batch"]):
         """Write the current segment, and replace it by one that has nothing in memory."""
         self.segment.write()
         self.segment.check_versions()
-        self._earlier_lost_parts += self.segment.lost_parts
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
             self.segment = self.segment.hand_over(self._refuse_earlier_segment, kind)

@@ -28,7 +28,6 @@ from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_c
 from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
-from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.proof.proof import Proof
@@ -169,9 +168,15 @@ class Segment:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
         arguments = (dto_class, name, removed_versions, self.saved_events, self._active_maps)
         if is_mapped_to_plain_columns_only(dto_class):
-            return ColumnsMap(self._transaction, *arguments)
+            return ColumnsMap(self._transaction, *arguments, self._is_schema_newer)
         self._orm_classes |= dto_class_and_child_classes(dto_class)
-        return ObjectsMap(self.session, *arguments)
+        return ObjectsMap(self.session, *arguments, self._is_schema_newer)
+
+    def _is_schema_newer(self) -> bool:
+        # Imported here, because an application that imports `Client` does not need Alembic.
+        from persistence.schema.history import is_schema_newer  # noqa: PLC0415
+
+        return is_schema_newer(self._transaction)
 
     @property
     def has_stale(self) -> bool:
@@ -374,10 +379,6 @@ class Segment:
         for state in self._earlier_objects:
             if state.modified:
                 raise errors.SegmentRefused(_KEPT_OBJECT_MESSAGE)
-
-    @property
-    def lost_parts(self) -> list[DroppedJsonKeys]:
-        return [lost for identity_map in self._identity_maps for lost in identity_map.lost_parts]
 
     def take_small_write(self) -> TableRows | None:
         """Give away a small write of aggregates, to be sent with the inbox in one round trip.

@@ -31,7 +31,8 @@ class ValueObject(sa.TypeDecorator[T]):
     field that is added to a dataclass later needs a default, because the stored rows lack it.
 
     An older release keeps a stored part that its class does not know, as long as it does not change
-    the value object. If it does change it, the part is lost, and a warning in the log names it.
+    the value object. If it does change it, the attempt fails, so that the newer release can apply
+    the command. A part that you have removed from the class is dropped with the next change.
 
     Only a dataclass in a set must be frozen. A handler may change any other in place, and the
     change is stored with its aggregate.

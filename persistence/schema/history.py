@@ -25,7 +25,7 @@ from alembic.util import to_tuple
 
 from persistence.columns import metadata
 from persistence.config import project
-from persistence.engine.database import Database
+from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.own_schema import schema_of
 from persistence.schema.inspection import is_file_or_schema_missing, missing_tables_and_columns
@@ -204,6 +204,12 @@ def applied_revisions(database: Database) -> set[str]:
         return set()
     with translate_driver_errors(), database.autocommit_connection() as connection:
         return {head for history in histories() for head in history.applied_heads(connection)}
+
+
+def is_schema_newer(transaction: Transaction) -> bool:
+    """Tell whether the project's tables have, by now, had a migration that this program lacks."""
+    history = histories()[-1]
+    return not history.applied_heads(transaction.connection) <= history.names
 
 
 def upgrade_source(migration: Script) -> str:

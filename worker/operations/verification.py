@@ -53,7 +53,8 @@ def aggregate_problem_to_json(
       enum, and a stricter `__post_init__` of a value object. Each attempt of the aggregate's
       commands fails, and snapshots leave it out. Other aggregates are not affected.
     - `unknown-parts`: A part of a value object was renamed or removed. It stays stored while the
-      value is unchanged. A command that changes the value loses it, and logs a warning.
+      value is unchanged. A command that changes the value drops it. That attempt fails instead if
+      a newer release has migrated the database.
     - `wrong-type`: The handler gets a value of another type than its DTO declares, as with a NULL
       in a field that is not optional, or with a column type of your own.
     - `wrong-shard`: The aggregate was stored before `SHARD_KEYS` was set. No command reaches it,
@@ -145,7 +146,7 @@ def _build_stored_aggregate_warning(
     if isinstance(example, UnknownStoredJsonKeys):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."
-        consequence = "A command that changes such a value loses them."
+        consequence = "A change of such a value drops them, or fails if the schema is newer."
     else:
         sentence = f"{example.place} cannot be loaded {scope}."
         consequence = "Their commands fail."

@@ -442,8 +442,6 @@ class BatchTransaction:
         failure_log.write()
         self._shared.unreported_errors.extend(failure_log.errors)
         failure_log.errors.clear()  # Their tracebacks would keep the batch in a cycle.
-        for lost in self._batch.lost_parts:
-            log.warning("a changed value lost parts that its class does not know", **lost._asdict())
 
 
 def _lock_waiting_rows(batch: Batch, items: MessageBatch) -> tuple[MessageBatch, MessageBatch]:

@@ -3,9 +3,9 @@
 from decimal import Decimal
 
 import pytest
-from sqlalchemy import select, text
-from structlog.testing import capture_logs
+from sqlalchemy import event, select, text
 
+from persistence.engine.errors import StatementRefused
 from tests.sample.with_value_objects import CUSTOMER
 from tests.support.customers import Customers, command, store, stored_json
 from tests.support.databases import on_both, on_postgresql, sqlite_by_default
@@ -21,11 +21,11 @@ def customers(database):
 
 
 def apply(customers, *commands):
-    """Apply the commands, and return the logged losses."""
-    with capture_logs() as logs:
-        assert customers.apply(*commands).keys() <= {"applied", "rejected"}
-    lost = (line for line in logs if "lost parts" in line["event"])
-    return [(line["table"], line["aggregate_id"], line["parts"]) for line in lost]
+    assert customers.apply(*commands).keys() <= {"applied", "rejected"}
+
+
+def migrate_by_newer_release(customers):
+    customers.database.write(text("INSERT INTO alembic_version VALUES ('0099_floor')"))
 
 
 def written(street):
@@ -39,19 +39,20 @@ def test_an_unchanged_value_stays_as_it_was_stored(customers, changes):
     store(customers.database, "customers.address", customer, OLD_ADDRESS)
     edits = [command("customer.Edit", customer, **change) for change in changes]
 
-    assert apply(customers, command("customer.Refuse", customer), *edits) == []
+    migrate_by_newer_release(customers)
+
+    apply(customers, command("customer.Refuse", customer), *edits)
 
     assert stored_json(customers.database, "customers.address", customer) == OLD_ADDRESS
 
 
 @on_both
-def test_a_changed_value_loses_its_own_unknown_parts_with_a_warning(customers):
+def test_a_changed_value_drops_the_parts_that_the_project_has_removed(customers):
     (customer,) = customers.create()
     store(customers.database, "customers.address", customer, OLD_ADDRESS)
 
-    losses = apply(customers, command("customer.Edit", customer, street="B"))
+    apply(customers, command("customer.Edit", customer, street="B"))
 
-    assert losses == [("customers", customer, ["address.zip"])]
     expected = written("B") | {"country": OLD_ADDRESS["country"]}
     assert stored_json(customers.database, "customers.address", customer) == expected
 
@@ -72,13 +73,47 @@ def test_each_unchanged_item_of_a_list_keeps_its_own_parts(customers, before, af
     items = [{"street": street, "floor": floor} for floor, street in enumerate(before)]
     store(customers.database, "customers.former", customer, items)
 
-    losses = apply(customers, command("customer.Edit", customer, former_streets=list(after)))
+    apply(customers, command("customer.Edit", customer, former_streets=list(after)))
 
     stored = stored_json(customers.database, "customers.former", customer)
     assert [item["street"] for item in stored] == list(after)
     assert [item.get("floor") for item in stored] == floors
-    are_all_kept = set(floors) >= set(range(len(before)))
-    assert losses == ([] if are_all_kept else [("customers", customer, ["former.floor"])])
+
+
+@on_both
+@pytest.mark.parametrize(
+    ("place", "stored", "type", "change"),
+    [
+        ("customers.address", OLD_ADDRESS, "customer.Edit", {"street": "B"}),
+        ("customers.former", [OLD_ADDRESS], "customer.Edit", {"former_streets": ["B"]}),
+        ("customers.former", [OLD_ADDRESS], "customer.Edit", {"former_streets": ["C", "B"]}),
+        ("offices.address", OLD_ADDRESS, "firm.Move", {"street": "B"}),
+    ],
+)
+def test_no_part_of_a_newer_release_is_lost(customers, place, stored, type, change):
+    first, other = customers.create(type.partition(".")[0], count=2)
+    migrate_by_newer_release(customers)
+    store(customers.database, place, first, stored)
+
+    # The consumer splits such a batch, until the command at fault is alone.
+    with pytest.raises(StatementRefused, match=rf"{place} would lose .*\.zip"):
+        customers.apply(command(type, first, **change))
+    apply(customers, command(type, other, **change))
+
+    assert stored_json(customers.database, place, first) == stored
+
+
+def test_the_schema_is_looked_up_only_if_a_part_would_be_lost(customers):
+    (customer,) = customers.create()
+    store(customers.database, "customers.address", customer, OLD_ADDRESS)
+    statements = []
+    engine = customers.database.engine
+    event.listen(engine, "before_cursor_execute", lambda *call: statements.append(call[2]))
+
+    apply(customers, command("customer.Edit", customer, name="B"))
+
+    assert statements
+    assert not [each for each in statements if "alembic" in each]
 
 
 def test_a_new_aggregate_inherits_no_parts_from_a_removed_one(customers):
@@ -97,12 +132,11 @@ def test_the_orm_keeps_unknown_parts_in_all_tables(customers, with_savepoints):
     # Only a savepoint can undo a rejected command of an aggregate that the ORM stores.
     rejected = [command("firm.Move", firm, street="rejected")] * with_savepoints
 
-    assert apply(customers, command("firm.Move", firm), *rejected, command("firm.Move", firm)) == []
+    apply(customers, command("firm.Move", firm), *rejected, command("firm.Move", firm))
     for place in ("firms.seat", "offices.address"):
         assert stored_json(customers.database, place, firm) == OLD_ADDRESS
 
-    losses = apply(customers, command("firm.Move", firm, street="B"))
-    assert losses == [("offices", firm, ["address.country.name", "address.zip"])]
+    apply(customers, command("firm.Move", firm, street="B"))
     assert stored_json(customers.database, "offices.address", firm) == written("B")
     assert stored_json(customers.database, "firms.seat", firm) == OLD_ADDRESS
 
