@@ -261,10 +261,11 @@ def _can_stand_for(loaded: type[Any], declared: Any) -> bool:
         return issubclass(loaded, dict) or not hasattr(origin, "__total__")
 
 
-def _only_marks(declared: type[Any], loaded: type[Any]) -> bool:
+def _only_marks(declared: Any, loaded: Any) -> bool:
     """Tell whether a class has no values of its own, as `class Email(str)` or `EmailStr` has."""
     if NoneType in (declared, loaded) or _is_enum(declared) or is_dataclass(declared):
         return False
+    equality = declared.__eq__
     if issubclass(declared, loaded):
-        return declared.__eq__ is loaded.__eq__
-    return hasattr(declared, "__get_pydantic_core_schema__") and declared.__eq__ is object.__eq__
+        return equality is loaded.__eq__
+    return hasattr(declared, "__get_pydantic_core_schema__") and equality is object.__eq__

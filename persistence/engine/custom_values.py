@@ -79,7 +79,7 @@ def _find_fraction(value: object) -> str | None:
     if not isinstance(value, Decimal | float):
         return None
     tolerance = _MAX_FLOAT_ERROR_ULPS * ulp(value) if isinstance(value, float) else 0
-    if Decimal(value).is_finite() and abs(value - round(value)) <= tolerance:
+    if Decimal(value).is_finite() and abs(Decimal(value) - round(value)) <= tolerance:
         return None
     return "a number that is not whole for an integer column: round it, or use ExactDecimal"
 

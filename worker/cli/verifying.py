@@ -37,25 +37,18 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     aggregates = _select_aggregate_types_by_name(component.aggregates, names)
     checked_count = 0
     faulty_count = 0
-    unfit_column_count = 0
     printer = _AggregateProblemPrinter()
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
         for aggregate in aggregates:
             for page in verify_all_stored_aggregates(aggregate, database, settings.shard_keys):
                 checked_count += page.aggregate_count
-                ids = [problem.aggregate_id for problem in page.problems]
-                faulty_count += len(set(ids) - {None})
-                unfit_column_count += ids.count(None)
+                faulty_count += len({problem.aggregate_id for problem in page.problems})
                 for problem in page.problems:
                     printer.add(aggregate_problem_to_json(aggregate, problem))
         printer.finish()
         _warn_about_unreadable_commands(component, database)
     summary = f"Checked {format_count_with_noun(checked_count, 'aggregate')}"
-    if unfit_column_count:
-        columns = format_count_with_noun(unfit_column_count, "column")
-        click.echo(f"{summary}: a wrong type in {columns}. See docs/reference/fields.md.", err=True)
-        sys.exit(1)
     if not faulty_count:
         click.echo(f"{summary}: no problems.", err=True)
         return
@@ -121,8 +114,7 @@ class _AggregateProblemPrinter:
     def add(self, problem: dict[str, Any]) -> None:
         if self._is_human_output:
             column = ".".join(filter(None, (problem["table"], problem["field"])))
-            rows = "all" if problem["id"] is None else problem["id"]
-            click.echo(escape_line(f"{rows}  {column}  {problem['reason']}"))
+            click.echo(escape_line(f"{problem['id']}  {column}  {problem['reason']}"))
         elif self._is_json_array:
             separator = "[" if self._is_empty else ","
             click.echo(f"{separator}\n  {json_text(problem)}", nl=False)
