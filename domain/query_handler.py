@@ -35,16 +35,16 @@ class Views(ABC, Generic[V]):
 
     @abstractmethod
     def list(
-        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
+        self, *, after: AggregateId | None = None, limit: int | None = None, **equal: Any
     ) -> Sequence[V]:
-        """Read one page of views, ordered by id. Text ids are ordered by code point.
+        """Read all matching views, or one page, ordered by id. Text ids are ordered by code point.
 
         `after` continues after that id, even if earlier aggregates no longer match. The pages do
         not show one moment: they miss a new aggregate whose id they have already passed.
 
         Args:
             after: Return only views with a greater id. Pass the last id of the previous page.
-            limit: The maximum number of views.
+            limit: The maximum number of views. Without it, all are returned.
             **equal: The values that fields must have, such as `owner="Ann"`.
 
         Returns:
@@ -52,6 +52,7 @@ class Views(ABC, Generic[V]):
 
         Raises:
             KeyError: The view has no field with a name in `equal`.
+            ValueError: There is no `limit`, and more than 10,000 views match.
             AggregateLoadError: A stored value does not fit its class. The error names the table,
                 the field and the id. It is no `DomainError`, even if the class has raised one.
         """

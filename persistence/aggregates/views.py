@@ -22,6 +22,8 @@ from persistence.engine.errors import is_database_failure, translate_driver_erro
 from persistence.engine.queries import ColumnInListCondition
 from persistence.mapping import Mapping
 
+MAX_VIEWS_WITHOUT_LIMIT = 10_000
+
 
 class SQLViews(Views[V]):
     """Reads committed aggregates as views, without the ORM. Each field is one column."""
@@ -42,7 +44,7 @@ class SQLViews(Views[V]):
         return super().find(aggregate_id)
 
     def list(
-        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
+        self, *, after: AggregateId | None = None, limit: int | None = None, **equal: Any
     ) -> Sequence[V]:
         columns = self._columns
         check_filter_names(self.name, columns, equal)
@@ -50,13 +52,25 @@ class SQLViews(Views[V]):
         ordered_id = in_id_order(columns["id"])
         if after is not None:
             query = query.where(ordered_id > after)
-        query = query.order_by(ordered_id).limit(limit)
+        query = query.order_by(ordered_id)
+        if limit is not None:
+            return self._read(query.limit(limit))
+        views = self._read(query.limit(MAX_VIEWS_WITHOUT_LIMIT + 1))
+        if len(views) > MAX_VIEWS_WITHOUT_LIMIT:
+            raise ValueError(
+                f"More than {MAX_VIEWS_WITHOUT_LIMIT:,} views of {self.name} match. Read them in"
+                " pages: pass `limit=1000` to `views.list`, and for each further page also"
+                " `after=page[-1].id`, until a page is empty."
+            )
+        return views
+
+    def _read(self, query: sa.Select[Any]) -> Sequence[V]:
         with translate_driver_errors(), self._database.engine.connect() as connection:
             try:
                 return [self._view(**row._mapping) for row in connection.execute(query).all()]
             except Exception as error:  # The project's classes can raise anything.
                 if not is_database_failure(plain_error(error)):
-                    ids = connection.scalars(query.with_only_columns(columns["id"])).all()
+                    ids = connection.scalars(query.with_only_columns(self._columns["id"])).all()
                     self._require_loadable(connection, ids)
                 raise
 

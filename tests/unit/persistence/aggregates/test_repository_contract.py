@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 import pytest
 
@@ -189,6 +189,20 @@ class TestRepository:
         first = backend.views(THING).list(limit=2)
         rest = backend.views(THING).list(limit=10, after=first[-1].id)
         assert [view.id for view in [*first, *rest]] == ids
+
+    @pytest.mark.parametrize("filters", [{}, {"value": None}, {"after": UUID(int=0)}])
+    def test_without_a_limit_all_views_are_listed_or_none(self, backend, monkeypatch, filters):
+        with backend.transaction(THING) as repository:
+            for _ in range(150):
+                create(repository)
+        views = backend.views(THING)
+        assert len(views.list(**filters)) == 150
+        monkeypatch.setattr("persistence.aggregates.views.MAX_VIEWS_WITHOUT_LIMIT", 150)
+        assert len(views.list(**filters)) == 150
+        monkeypatch.setattr("persistence.aggregates.views.MAX_VIEWS_WITHOUT_LIMIT", 149)
+        with pytest.raises(ValueError, match=r"More than 149 views of thing .*`after="):
+            views.list(**filters)
+        assert len(views.list(limit=1000, **filters)) == 150
 
     def test_the_views_are_listed_that_have_a_value(self, backend, thing_id):
         with backend.transaction(THING) as repository:
