@@ -4,16 +4,17 @@ No library is imported for the sake of its connections: whoever has one has impo
 """
 
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
 from typing import Any, NamedTuple
 
 import psycopg
 import sqlalchemy as sa
+from psycopg.rows import tuple_row
 from sqlalchemy.orm import Session, scoped_session
 
 from persistence.config.project import cli_program_name
+from persistence.incoming import uncommitted
 from persistence.tables import incoming_commands
 
 _UNDEFINED_TABLE_SQLSTATE = "42P01"
@@ -28,7 +29,15 @@ class NewRow(NamedTuple):
     headers: str
 
 
-def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
+class Insertion(NamedTuple):
+    """A command as a row for the table `incoming_commands` of a schema."""
+
+    command_id: str
+    schema: str | None
+    row: NewRow
+
+
+def insert_row(connection: Any, insertion: Insertion) -> None:
     """Insert a row with a connection of SQLAlchemy, Django or psycopg. Nothing is committed.
 
     Raises:
@@ -37,25 +46,21 @@ def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
     """
     check_connection(connection)
     if isinstance(connection, scoped_session):
-        _insert_with_sqlalchemy(connection(), schema, row)
+        _insert_with_sqlalchemy(connection(), insertion)
     elif isinstance(connection, Session | sa.Connection):
-        _insert_with_sqlalchemy(connection, schema, row)
+        _insert_with_sqlalchemy(connection, insertion)
     elif isinstance(connection, psycopg.Connection):
-        # Not `connection.cursor()`, whose class may expect other placeholders.
-        with psycopg.Cursor(connection) as cursor:
-            # A prepared statement would stay behind in a pooler.
-            _insert_with_driver(partial(cursor.execute, prepare=False), "postgresql", schema, row)
+        _insert_with_psycopg(connection, insertion)
     else:
-        with connection.cursor() as cursor:
-            _insert_with_driver(cursor.execute, connection.vendor, schema, row)
+        _insert_with_django(connection, insertion)
 
 
-async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> None:
+async def insert_row_async(connection: Any, insertion: Insertion) -> None:
     """Do as `insert_row` does, with one of SQLAlchemy's async connections."""
     check_async_connection(connection)
     if callable(connection):  # An `async_scoped_session` returns the session of this task.
         connection = connection()
-    await connection.run_sync(_insert_with_sqlalchemy, schema, row)
+    await connection.run_sync(_insert_with_sqlalchemy, insertion)
 
 
 def check_connection(connection: object) -> None:
@@ -82,13 +87,15 @@ def check_async_connection(connection: object) -> None:
         )
 
 
-def _insert_with_sqlalchemy(
-    connection: Session | sa.Connection, schema: str | None, row: NewRow
-) -> None:
+def _insert_with_sqlalchemy(connection: Session | sa.Connection, insertion: Insertion) -> None:
+    command_id, schema, row = insertion
     bind = _bind_of(connection, _build_insert(schema, row))
     schema = _schema_on(bind.dialect.name, schema)
     with _explaining_missing_table(schema):
-        connection.execute(_build_insert(schema, row))
+        result = connection.execute(_build_insert(schema, row))
+    assert isinstance(result, sa.CursorResult)
+    # Not the session's own transaction, which may be only a part of the connection's.
+    uncommitted.remember_for_sqlalchemy(result.connection, command_id)
 
 
 def _bind_of(connection: Session | sa.Connection, insert: sa.Insert) -> sa.Engine | sa.Connection:
@@ -111,14 +118,27 @@ def _build_insert(schema: str | None, row: NewRow) -> sa.Insert:
     return table.insert().values(row._asdict())
 
 
-def _insert_with_driver(
-    execute: Callable[..., object], dialect_name: str, schema: str | None, row: NewRow
-) -> None:
-    schema = _schema_on(dialect_name, schema)
+def _insert_with_psycopg(connection: psycopg.Connection[Any], insertion: Insertion) -> None:
+    command_id, schema, row = insertion
+    statement = f"{_insert_as_text(schema)} RETURNING txid_current()"
+    # Not `connection.cursor()`, whose class may expect other placeholders.
+    cursor = psycopg.Cursor(connection, row_factory=tuple_row)
+    with cursor, _explaining_missing_table(schema):
+        # A prepared statement would stay behind in a pooler.
+        for (transaction_id,) in cursor.execute(statement, row, prepare=False):
+            uncommitted.remember_for_psycopg(connection, transaction_id, command_id)
+
+
+def _insert_with_django(connection: Any, insertion: Insertion) -> None:
+    schema = _schema_on(connection.vendor, insertion.schema)
+    with connection.cursor() as cursor, _explaining_missing_table(schema):
+        cursor.execute(_insert_as_text(schema), insertion.row)
+    uncommitted.remember_for_django(cursor.db, insertion.command_id)
+
+
+def _insert_as_text(schema: str | None) -> str:
     columns = ", ".join(NewRow._fields)
-    statement = f"INSERT INTO {_table_name(schema)} ({columns}) VALUES (%s, %s, %s, %s)"  # noqa: S608 - the settings allow no quote in the name of a schema
-    with _explaining_missing_table(schema):
-        execute(statement, row)
+    return f"INSERT INTO {_table_name(schema)} ({columns}) VALUES (%s, %s, %s, %s)"  # noqa: S608 - the settings allow no quote in the name of a schema
 
 
 def _schema_on(dialect_name: str, schema: str | None) -> str | None:

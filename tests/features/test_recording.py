@@ -145,12 +145,14 @@ def test_world_takes_a_remote_command_only_for_its_own_queue(client, world, sent
     assert Client(queue="component.commands").call(create).new_version == 1
 
 
-def test_world_warns_of_a_call_whose_send_was_not_committed(client, world, sent_commands):
+def test_world_refuses_a_call_before_the_commit_of_its_send(client, world, sent_commands):
     create = Create()
     with connect(world.database) as connection:
         client.send(create, connection=connection)
-    with pytest.warns(UserWarning, match="before the commit of its `send`"):
-        client.call(create)
+        for caller in (client, world.client):
+            with pytest.raises(RuntimeError, match="transaction that is still open"):
+                caller.call(create)
+    assert world.commands == []
 
 
 def test_world_warns_of_commands_that_were_sent_before_its_setup(

@@ -7,6 +7,8 @@ from threading import TIMEOUT_MAX
 from typing import Self
 
 from domain.messages import Command
+from persistence.incoming.sending import Insertion
+from persistence.incoming.uncommitted import is_uncommitted
 from worker.amqp.sending_channel import CommandMessage
 from worker.client.encoding import with_expiration, with_options
 from worker.client.outcome import Outcome, read_outcome
@@ -15,7 +17,6 @@ from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
 from worker.client.target import target_getter
 from worker.client.transport import (
     BrokerTransport,
-    Insertion,
     SentCommand,
     Transport,
     current_recorder,
@@ -245,6 +246,7 @@ class Client:
                 same object.
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
+            RuntimeError: This process has sent the command in a transaction that is still open.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
@@ -254,6 +256,7 @@ class Client:
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
+        _refuse_uncommitted(message)
         self._transport_for(command).perform(request)
         assert request.reply is not None
         return read_outcome(request.reply)
@@ -293,6 +296,7 @@ class Client:
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
+        _refuse_uncommitted(message)
         await self._transport_for(command).perform_async(request)
         assert request.reply is not None
         return read_outcome(request.reply)
@@ -349,6 +353,16 @@ def _refuse_connection(connection: object) -> None:
             "A call takes no connection, because a command has no outcome before the commit. Use"
             " `send` in the transaction. After the commit, a call with the same object gets the"
             " outcome."
+        )
+
+
+def _refuse_uncommitted(message: CommandMessage) -> None:
+    if is_uncommitted(message.command_id):
+        raise RuntimeError(
+            f"{message.type} was sent in a transaction that is still open. A call would apply it"
+            " even if that transaction is rolled back. Call after the outermost transaction has"
+            " committed; in Django, also in `transaction.on_commit`. If that transaction belongs"
+            " to a fixture, run this test without the fixture."
         )
 
 

@@ -5,9 +5,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Protocol
 
-from persistence.incoming.sending import NewRow, insert_row, insert_row_async
+from persistence.incoming.sending import Insertion, insert_row, insert_row_async
 from worker.amqp.sending_channel import Destination
 from worker.client.connection_thread import ConnectionThread
 from worker.client.requests import Request
@@ -39,14 +39,6 @@ class SentCommand:
     expiration: timedelta | None = None
 
 
-class Insertion(NamedTuple):
-    """A command as a row for the table `incoming_commands` of a schema."""
-
-    command_id: str
-    schema: str | None
-    row: NewRow
-
-
 class Transport(ABC):
     """The two ways on which a command leaves a client."""
 
@@ -59,10 +51,10 @@ class Transport(ABC):
 
     def insert(self, connection: object, insertion: Insertion) -> None:
         """Send a command in the transaction of a connection."""
-        insert_row(connection, insertion.schema, insertion.row)
+        insert_row(connection, insertion)
 
     async def insert_async(self, connection: object, insertion: Insertion) -> None:
-        await insert_row_async(connection, insertion.schema, insertion.row)
+        await insert_row_async(connection, insertion)
 
 
 class BrokerTransport(Transport):

@@ -1,7 +1,7 @@
 """The `Client` of a scenario, which needs no broker."""
 
 from dataclasses import replace
-from uuid import UUID, uuid4
+from uuid import uuid4
 
 from persistence.outbox.reader import read_whole_outbox
 from persistence.stored_messages import StoredCommand
@@ -12,9 +12,7 @@ from worker.client.encoding import CommandEncoder
 from worker.client.remote import RemoteCommand, encode_remote
 from worker.client.requests import Request
 from worker.client.target import OwnComponent, own_target
-from worker.client.transport import Insertion, Transport
-from worker.definition.advice import Advice
-from worker.testing.summary import show_warnings
+from worker.client.transport import Transport
 from worker.testing.timeline import ApplyCommand, Timeline
 
 # A program catches these as errors of the client, and so would hide those of a handler.
@@ -54,15 +52,6 @@ class ScenarioTransport(Transport):
     def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
         self._timeline = timeline
         self._apply = apply
-        self._inserted_ids: set[str] = set()
-
-    def insert(self, connection: object, insertion: Insertion) -> None:
-        super().insert(connection, insertion)
-        self._inserted_ids.add(insertion.command_id)
-
-    async def insert_async(self, connection: object, insertion: Insertion) -> None:
-        await super().insert_async(connection, insertion)
-        self._inserted_ids.add(insertion.command_id)
 
     def perform(self, request: Request) -> None:
         command = request.message
@@ -72,25 +61,11 @@ class ScenarioTransport(Transport):
             with self._timeline.running():
                 if request.wants_outcome:
                     self._timeline.apply_incoming(self._apply)
-                    self._warn_if_uncommitted(command)
                 self._apply(self._timeline.decoder.decode(message))
         except _ERRORS_OF_CLIENT as error:
             raise AssertionError(f"Applying {command.type} has raised {error!r}.") from error
         if reply_to:
             request.reply = self._read_reply(reply_to)
-
-    def _warn_if_uncommitted(self, command: CommandMessage) -> None:
-        was_inserted = command.command_id in self._inserted_ids
-        if was_inserted and UUID(command.command_id) not in self._timeline.incoming_ids:
-            problem = (
-                f"The `call` of {command.type} comes before the commit of its `send`. The call"
-                " applies the command, even if that transaction is rolled back."
-            )
-            remedy = (
-                "Commit the outermost transaction first, and call only if that has succeeded. If"
-                " that transaction belongs to a fixture, run this test without the fixture."
-            )
-            show_warnings([Advice("call-before-commit", problem, remedy)])
 
     def _read_reply(self, queue: str) -> ReceivedMessage:
         for row in read_whole_outbox(self._timeline.component.database):

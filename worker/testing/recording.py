@@ -8,10 +8,10 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 from typing import Any, Literal, NamedTuple, TypeVar
 
-from persistence.incoming.sending import check_async_connection, check_connection
+from persistence.incoming.sending import Insertion, check_async_connection, check_connection
 from worker.amqp.sending_channel import Destination
 from worker.client.requests import Request
-from worker.client.transport import Insertion, SentCommand, Transport, recorders
+from worker.client.transport import SentCommand, Transport, recorders
 from worker.component import Component
 from worker.definition.advice import Advice
 from worker.testing.summary import show_warnings

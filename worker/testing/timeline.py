@@ -59,14 +59,12 @@ class Timeline:
         now: The time of the test. Only `advance` and `move_clock` change it.
         older: The follow-ups that were waiting when `move_clock` was last called.
         completed_tasks: The tasks that have succeeded, in order.
-        incoming_ids: The ids of the incoming commands that were found committed.
     """
 
     def __init__(self, create_component: Callable[[], Component]) -> None:
         self.now = datetime.now(UTC)
         self.older: tuple[WaitingFollowUp, ...] = ()
         self.completed_tasks: list[Task] = []
-        self.incoming_ids: set[UUID | None] = set()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
         self._lock = RLock()  # A web server under test may send from several threads.
@@ -198,7 +196,6 @@ class Timeline:
             while last_id is not None and (rows := reader.take(1, last_id)):
                 (row,) = rows
                 item = self.decoder.decode(message_from_row(row, settings.correlation_headers))
-                self.incoming_ids.add(item.command_id)
                 apply_command(with_row(item, row, max_bytes))
 
     def complete_task(self, task: Task, result: TaskResult) -> None:
