@@ -30,10 +30,8 @@ from persistence.schema.without_migrations import (
 )
 from persistence.unit_of_work import UnitOfWork
 from worker.composition import import_definition
-from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate
 from worker.settings import Settings, read_settings
-from worker.testing.summary import show_warnings
 
 log = logging.getLogger(__name__)
 
@@ -76,17 +74,25 @@ def open_reader(database: Database) -> Database:
     return PausableDatabase(url, read_only=True, refuses_writes=True, schema=database.schema)
 
 
-def skip_unless_sqlite_fits(
+class NeedsPostgreSQL(pytest.skip.Exception):  # type: ignore[misc,name-defined]  # pytest sets the attribute
+    """Skips a run on SQLite. The plugin fails it instead if no other run takes its place."""
+
+    def __init__(self, reason: str, is_named: bool) -> None:
+        super().__init__(reason)
+        self.is_named = is_named
+
+
+def is_postgresql_named() -> bool:
+    """Tell whether `DATABASE_URL` names a server on which tests can create their databases."""
+    return not read_settings().database_url.startswith("sqlite")
+
+
+def require_sqlite_fits(
     mappings: Sequence[Mapping], service_metadata: Sequence[MetaData] = ()
 ) -> None:
-    """Skip the running test if the component has foreign tables that need PostgreSQL."""
-    reason = why_sqlite_is_unfit(mappings, service_metadata)
-    if reason is None:
-        return
-    if service_metadata and read_settings().database_url.startswith("sqlite"):
-        problem = f"All runs of this test are skipped. {reason}"
-        show_warnings([Advice("tests-skipped", problem, "Let DATABASE_URL name PostgreSQL.")])
-    pytest.skip(reason)
+    """Raise `NeedsPostgreSQL` if the component has foreign tables that need PostgreSQL."""
+    if reason := why_sqlite_is_unfit(mappings, service_metadata):
+        raise NeedsPostgreSQL(reason, is_postgresql_named())
 
 
 def log_omissions(omissions: list[str]) -> None:
@@ -168,14 +174,14 @@ class MemoryBackend(Backend):
         new = [each.mapping for each in aggregates if each.mapping not in self._prepared_mappings]
         if not new:
             return
-        skip_unless_sqlite_fits(new)
+        require_sqlite_fits(new)
         create_missing_tables(self.database, new)
         self._prepared_mappings += new
 
     def _create_file(self) -> None:
         if not self._path.exists():
             definition = import_definition()
-            skip_unless_sqlite_fits((), definition.service_metadata)
+            require_sqlite_fits((), definition.service_metadata)
             create_sqlite_file(self._path)
             log_omissions(create_foreign_tables(self._database, (), definition.service_metadata))
             self.prepare(definition.aggregates)

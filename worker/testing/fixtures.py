@@ -9,12 +9,12 @@ parameters. But the value is ignored, unless it is of the kind that ours has.
 import logging
 import shutil
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 from uuid import uuid4
 
 import pytest
@@ -23,6 +23,7 @@ from persistence.engine.database import Database
 from persistence.schema.application_database import open_application_database
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import (
+    WORLD_DATABASE_ADVICE,
     create_foreign_tables,
     turn_off_fsync,
 )
@@ -34,11 +35,13 @@ from worker.settings import read_settings
 from worker.testing.backends import (
     Backend,
     MemoryBackend,
+    NeedsPostgreSQL,
     PausableDatabase,
     SQLBackend,
+    is_postgresql_named,
     log_omissions,
     open_reader,
-    skip_unless_sqlite_fits,
+    require_sqlite_fits,
 )
 from worker.testing.facade import Facade
 from worker.testing.recording import NoBroker, Receiver, receiving, unreceived
@@ -71,6 +74,40 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
                 test.add_marker(pytest.mark.parametrize(name, runs, indirect=True))
     if needs_runs:
         metafunc.parametrize("_worker_run", runs, indirect=True)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(
+    item: pytest.Item, call: pytest.CallInfo[None]
+) -> Generator[None, Any, None]:
+    """Fail a run that SQLite cannot serve, unless another takes its place."""
+    report = (yield).get_result()
+    skip = call.excinfo.value if call.excinfo else None
+    if isinstance(skip, NeedsPostgreSQL) and not _has_substitute(item, skip.is_named):
+        report.outcome = "failed"
+        report.longrepr = (
+            f"{skip.msg} So this test needs PostgreSQL. Let DATABASE_URL name a server, such as"
+            " postgresql://user:password@localhost/postgres, and do not leave out the run"
+            f" `postgresql`. {WORLD_DATABASE_ADVICE}"
+        )
+
+
+def _has_substitute(test: pytest.Item, is_postgresql_named: bool) -> bool:
+    """Tell whether the session has runs on PostgreSQL, or this test one on a project's database."""
+    name, _, _ = test.nodeid.partition("[")
+    for other in test.session.items:
+        run = _run_of(other)
+        if run == "postgresql" and is_postgresql_named:
+            return True
+        if run not in (None, *_BACKENDS) and other.nodeid.startswith(f"{name}["):
+            return True
+    return False
+
+
+def _run_of(test: pytest.Item) -> object:
+    parameters = test.callspec.params if hasattr(test, "callspec") else {}
+    names = ("_worker_run", "backend", "wire")
+    return next((parameters[name] for name in names if name in parameters), None)
 
 
 def _marked_parameters(test: pytest.Function) -> set[str]:
@@ -245,7 +282,7 @@ def _worker_sqlite_template(
     tmp_path_factory: pytest.TempPathFactory, _worker_omissions: dict[str, list[str]]
 ) -> Path:
     definition = import_definition()
-    skip_unless_sqlite_fits(definition.mappings, definition.service_metadata)
+    require_sqlite_fits(definition.mappings, definition.service_metadata)
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
         _worker_omissions["sqlite"] = _create_foreign_tables(database, definition)
@@ -268,6 +305,8 @@ def _worker_sqlite(
 @pytest.fixture(scope="session")
 def _worker_postgresql_template(_worker_omissions: dict[str, list[str]]) -> Iterator[str]:
     definition = import_definition()
+    if not is_postgresql_named():  # This run is skipped, so SQLite must take its place.
+        require_sqlite_fits(definition.mappings, definition.service_metadata)
     with _temporary_postgresql_database("template0") as database:
         with Database(database.configured_url) as without_schema:
             _worker_omissions["postgresql"] = _create_foreign_tables(without_schema, definition)

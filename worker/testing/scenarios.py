@@ -106,8 +106,9 @@ class World(TimedScenario):
 
     For a foreign table or an application service, each run creates all tables of its `MetaData`,
     without the triggers and extensions of their migrations. If SQLite cannot hold one of them, as
-    with a `Numeric` column, both runs on SQLite are skipped in all tests. The run on PostgreSQL
-    leaves out a table that it cannot create, and the log of a failed test says why.
+    with a `Numeric` column, both runs on SQLite are skipped in all tests, or fail if there is no
+    run on PostgreSQL. That run leaves out a table that it cannot create, and the log of a failed
+    test says why.
 
     With the fixture `world_database_url`, the component's tables are emptied before each test.
     These include the tables of your own migrations, also the rows that a migration has added. The

@@ -216,13 +216,29 @@ def test_a_stored_function_is_tested_as_the_page_shows(project, postgresql_datab
     assert "2 passed" in project.call("pytest tests/test_function.py")
 
 
-@pytest.mark.slow
-def test_a_test_whose_runs_are_all_skipped_gets_a_warning(tmp_path):
+@pytest.fixture
+def needs_postgresql(tmp_path):
     project = NewProject(tmp_path)
     for path, listing in pages.files(PAGE).items():
         project.write(path, listing)
-    models = pages.files(PAGE)["shop/models.py"] + "    price: Mapped[Decimal]\n"
+    models = pages.files(PAGE)["shop/models.py"] + "    price: Mapped[Decimal | None]\n"
     project.write("shop/models.py", "from decimal import Decimal\n" + models)
-    output = project.call("pytest tests/test_wallet.py")
-    assert "3 skipped" in output
-    assert "Let DATABASE_URL name PostgreSQL" in output
+    return project
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("runs", ["", "-k memory", "-k sqlite", "-k postgresql"])
+def test_tests_that_no_database_can_serve_fail(needs_postgresql, runs):
+    output = needs_postgresql.refusal(f"pytest tests/test_wallet.py {runs}")
+    assert "SQLite cannot hold the table" in output
+    assert "Let DATABASE_URL name a server" in output
+    assert "skipped" not in output
+
+
+@pytest.mark.slow
+def test_a_run_on_postgresql_takes_the_place_of_those_on_sqlite(needs_postgresql, postgresql_url):
+    project = needs_postgresql
+    project.variables["DATABASE_URL"] = postgresql_url
+    assert "1 passed, 2 skipped" in project.call("pytest tests/test_wallet.py")
+    assert "1 passed" in project.call("pytest tests/test_wallet.py -k postgresql")
+    assert "do not leave out the run" in project.refusal("pytest tests/test_wallet.py -k memory")
