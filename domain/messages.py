@@ -127,9 +127,8 @@ class Task(InternalCommand):
     change with `Change.then`, so it is stored if and only if that change is. A method of a
     `TaskHandler` then runs it, in the process `worker tasks`. Its type is `task.<ClassName>`.
 
-    Every attempt sees the same `command_id`, but a task of another component can have it too. So
-    derive the idempotency key for the other system from that id and the name of your project, as
-    `f"shop-charge-{task.command_id}"` does for the project `shop`.
+    Every attempt sees the same `command_id`, and the task of another subscriber has another.
+    So derive the idempotency key for the other system from that id.
 
     The other system may refuse a known key with other content, so build the request from the task's
     fields. Each attempt repeats all calls of the method, so several calls need a key each. One task

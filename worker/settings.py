@@ -74,6 +74,8 @@ class Settings(BrokerSettings):
             they try the host of `AMQP_URL` on port 15672, or 15671 with `amqps`.
         component_name: The name with which those of the queues and the exchange begin. In a
             project, the default is `NAME` in `component.py`.
+        project_name: `NAME` in `component.py`, or else `component_name`. It is part of the ids of
+            follow-ups and tasks, and all shards share it.
         command_queue: The queue from which commands are consumed.
         event_exchange: The exchange to which events are published.
         declare: Whether the component declares its queues, its exchange and its bindings.
@@ -113,6 +115,7 @@ class Settings(BrokerSettings):
     read_database_url: str = field(repr=False)
     database_schema: str | None = None
     component_name: str
+    project_name: str = "component"
     prefetch_count: int
     batch_size: int
     max_attempts: int
@@ -283,6 +286,7 @@ def read_settings() -> Settings:
         database_schema=environment.read_database_schema(),
         amqp_url=sender.amqp_url,
         component_name=name,
+        project_name=getattr(_project_module(), "NAME", name),
         command_queue=sender.command_queue,
         command_exchange=sender.command_exchange,
         shard_keys=env.optional("SHARD_KEYS", parse_shard_keys) or frozenset(),

@@ -37,10 +37,9 @@ class RemoteCommand:
             dataclass gives the Python names of its fields, whatever its `Meta` says.
         version: The version of its schema.
         command_id: By default the `command_id` in the body, or else a new one. In a task, derive
-            it from the task's id and the name of your project: every attempt then sends the same
-            command. The task's id alone is not enough, because a task of another component can have
-            it too. The id of a task or a follow-up has a form that senders may not use, and is
-            turned into an ordinary id, always the same.
+            it from the task's id: every attempt then sends the same command. The id of a task or a
+            follow-up has a form that senders may not use, and is turned into an ordinary id, always
+            the same.
 
     Raises:
         TypeError: An argument has the wrong type.
@@ -48,7 +47,7 @@ class RemoteCommand:
 
     Example:
         ```python
-        # Replace "shop" by the name of your project. Once the id is in use, never change it.
+        # Once the id is in use, never change it.
         command_id = uuid5(task.command_id, "shop.create-ticket")
         create = RemoteCommand("ticket.Create", {"ticket_id": 7}, command_id=command_id)
         outcome = Client(queue="kitchen.commands").call(create)

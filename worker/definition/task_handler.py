@@ -156,7 +156,7 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
 
     A task runs at least once, always with the same `command_id`, until it succeeds or becomes a
     dead letter. Its result takes effect once. Attempts of one task may overlap, so give the other
-    system an idempotency key, made of the `command_id` and the name of your project.
+    system an idempotency key, made of the `command_id`.
 
     An exception causes another attempt. A `DomainError` makes a dead letter at once, and
     `RetryLater` sets the time of the next attempt. `@on_give_up` answers a dead letter. If the

@@ -5,7 +5,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from uuid import UUID
 
-from domain.messages import Task
 from persistence.batches.batch import Batch
 from persistence.dead_letters.reader import replay_origin_header_for
 from persistence.dead_letters.store import PUBLICATION_PROPERTY, DeadLetterView
@@ -152,7 +151,8 @@ class DeadLetterResender:
         entry = _inbox_entry_for_next_attempt(batch, letter, decoded)
         subject = Recorder(batch, self.component).subject_of(decoded)
         batch.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
-        is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
+        # The task of a foreign event goes to the consumer, which gives it an id of its own.
+        is_task = is_task_letter(self.component, letter)
         first_counted = entry.attempt if is_task or date else entry.attempt - self.used_attempts
         headers = encode_headers(
             attempt=CommandAttempt(entry.attempt, first_counted, history=[]),

@@ -14,7 +14,8 @@
 7. Too many processes have crashed while they had it: `Fail`.
 8. The project's classes have raised another exception while it was decoded, or it is a stored
    command with a type, version or field that this release does not know: `FailAttempt`.
-9. It is a task whose row is not marked as one: `Wait` for a task process.
+9. It is a task that a subscription has returned: `StartTask`. Or another task, whose row is not
+   marked as one: `Wait` for a task process.
 10. Otherwise: `Run` its handler.
 
 A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
@@ -78,6 +79,14 @@ class Wait:
 
 
 @dataclass(frozen=True, slots=True)
+class StartTask:
+    """The decision to store the task of a foreign event as a follow-up of that event.
+
+    Every subscriber derives the same id for an event, so the task needs another one.
+    """
+
+
+@dataclass(frozen=True, slots=True)
 class Duplicate:
     """The decision not to apply a repeated command; its sender gets the outcome on request."""
 
@@ -110,7 +119,7 @@ class Ignore:
     """The decision to drop a stray event, or an incoming command whose row is gone."""
 
 
-Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore
+Decision = Run | Wait | StartTask | Duplicate | Reject | Fail | FailAttempt | Ignore
 
 
 class WaitListState(NamedTuple):
@@ -192,7 +201,7 @@ def decide_refused(
 ) -> Decision:
     """Decide as `decide_command` does, but count a failed attempt instead of running a command."""
     decision = decide_command(item, entry, wait_list, context)
-    return FailAttempt(error) if isinstance(decision, Run) else decision
+    return FailAttempt(error) if isinstance(decision, Run | StartTask) else decision
 
 
 def decide_deferred(
@@ -342,7 +351,8 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
     if item.error is not None:
         return FailAttempt(item.error)
     if isinstance(item.command, Task):
-        return Wait(Reason.TASK, context.now)
+        is_from_event = isinstance(item.message.origin, FromEvent)
+        return StartTask() if is_from_event else Wait(Reason.TASK, context.now)
     headers = item.message.headers
     version = read_expected_version(headers) if headers else None
     return _RUN_HANDLER_DECISION if version is None else Run(version)

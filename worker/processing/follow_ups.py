@@ -125,9 +125,10 @@ class FollowUpEncoder:
             )
         for follow_up in follow_ups:
             self._require_handler(follow_up.command, "follow-up")
-        ids = self._derive_ids(commands, cause)
+        scope = self._scope_of_ids(cause, message)
+        ids = self._derive_ids(commands, cause, scope)
         if by_reaction:
-            ids = chain(ids, self._derive_ids_of_reactions(by_reaction, cause))
+            ids = chain(ids, self._derive_ids_of_reactions(by_reaction, scope))
         encoded = [
             self._encode_one(follow_up, command_id, cause.command_id, message, now)
             for follow_up, command_id in zip(follow_ups, ids, strict=True)
@@ -200,12 +201,19 @@ class FollowUpEncoder:
         }
         return _OwnCommand(StoredCommand(body, properties), content, digest, read_back)
 
-    def _derive_ids(self, commands: Sequence[Command], cause: Command) -> Iterator[UUID]:
+    def _scope_of_ids(self, cause: Command, message: wire.ReceivedMessage) -> Sequence[object]:
+        """Return what the ids of a command's follow-ups have in common, and no other component."""
+        if isinstance(cause, RunSchedule):  # A run has the same id on every shard.
+            return [cause.command_id, self._settings.component_name]
+        if isinstance(message.origin, FromEvent):  # An event has the same id in every subscriber.
+            return [cause.command_id, self._settings.project_name]
+        return [cause.command_id]
+
+    def _derive_ids(
+        self, commands: Sequence[Command], cause: Command, scope: Sequence[object]
+    ) -> Iterator[UUID]:
         """Yield the id of each follow-up. The rules must not change: other systems keep the ids."""
         is_run = isinstance(cause, RunSchedule)
-        scope: list[object] = [cause.command_id]
-        if is_run:  # A run has the same id on every shard.
-            scope.append(self._settings.component_name)
         # These return what they find, such as a task for each account, so positions can shift.
         may_shift = is_run or isinstance(cause, Task)
         repeated_classes = _repeated_classes(commands) if may_shift else ()
@@ -223,13 +231,13 @@ class FollowUpEncoder:
                 yield derive_command_id(*scope, type_, position)
 
     def _derive_ids_of_reactions(
-        self, by_reaction: Mapping[str, Sequence[FollowUp]], cause: Command
+        self, by_reaction: Mapping[str, Sequence[FollowUp]], scope: Sequence[object]
     ) -> Iterator[UUID]:
         """Count positions within each reaction, so that a new one changes no other id."""
         for name, follow_ups in by_reaction.items():
             for position, follow_up in enumerate(follow_ups):
                 type_ = self._component.codec.type_of(follow_up.command)
-                yield derive_command_id(cause.command_id, "reaction", name, type_, position)
+                yield derive_command_id(*scope, "reaction", name, type_, position)
 
     def _content_as_text(self, command: Command) -> str:
         schema = self._component.codec.newest_schema(command)

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
+from uuid import UUID
 
 from domain.context import CommandContext
 from domain.exceptions import VersionConflict
@@ -120,6 +121,15 @@ class Runner:
         else:
             handled = self._run_handler(command, item, expected_version)
         return self._record(command, item.message, handled)
+
+    def start_task(self, task: Command, message: ReceivedMessage) -> Details:
+        """Store the task of a foreign event as its follow-up. May raise `InvalidFollowUp`."""
+        encoder = FollowUpEncoder(self._component)
+        follow_ups = encoder.encode([FollowUp(task)], task, message, self._now)
+        if self._known_ids(follow_ups):  # It is a repeat, and the task has outlived the event.
+            return NO_DETAILS
+        ids = store_follow_ups(self._batch, self._component, follow_ups, subject=None)
+        return Details(follow_up_ids=ids)
 
     def version(self, item: DecodedMessage) -> int | None:
         """Return the version of a command's aggregate. May raise `AggregateLoadError`."""
@@ -312,21 +322,24 @@ class Runner:
         by_reaction: Mapping[str, Sequence[FollowUp]] | None = None,
     ) -> list[EncodedFollowUp]:
         """Encode the follow-ups of the current command; fail it if one has a known id."""
-        batch = self._batch
         encoder = FollowUpEncoder(self._component)
         follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
+        if known_ids := self._known_ids(follow_ups):
+            raise InvalidFollowUp(
+                f"The inbox already has the follow-up {min(known_ids)}. This command was applied"
+                " before, and INBOX_RETENTION_DAYS has removed its own entry since."
+            )
+        return follow_ups
+
+    def _known_ids(self, follow_ups: Sequence[EncodedFollowUp]) -> set[UUID]:
+        batch = self._batch
         ids = [follow_up.command_id for follow_up in follow_ups]
         known_ids = {command_id for command_id in ids if batch.inbox.get(command_id)}
         if batch.segment.savepoints is Savepoints.FULL:
             known_ids |= batch.inbox.stored_ids_among(ids)
         else:
             self._has_unchecked_follow_ups = True
-        if known_ids:
-            raise InvalidFollowUp(
-                f"The inbox already has the follow-up {min(known_ids)}. This command was applied"
-                " before, and INBOX_RETENTION_DAYS has removed its own entry since."
-            )
-        return follow_ups
+        return known_ids
 
 
 def _require_nothing_saved(events: Sequence[SavedEvent]) -> None:

@@ -19,6 +19,7 @@ from worker.processing.decisions import (
     Ignore,
     Reject,
     Run,
+    StartTask,
     Wait,
     fail_as_invalid,
     is_awaited_attempt,
@@ -27,10 +28,14 @@ from worker.processing.decoding import (
     DecodedMessage,
 )
 from worker.processing.failing import Failures
+from worker.processing.follow_ups import InvalidFollowUp
 from worker.processing.recorder import Observer, Recorder
 from worker.processing.running import Runner
 from worker.processing.waiting import Waits
 from worker.runtime.logs.standard_logging import running_command
+
+# In the history, the type of a foreign event whose subscription has returned a task.
+START_TASK_TYPE = "StartTask"
 
 
 class Settlement:
@@ -68,6 +73,8 @@ class Settlement:
                 return self._run(item, decision.expected_version)
             case Wait():
                 return self.waits.wait(item, entry, decision)
+            case StartTask():
+                return self._start_task(item)
             case Duplicate():
                 assert entry is not None
                 return self._answer_duplicate(item, entry)
@@ -98,6 +105,19 @@ class Settlement:
         finally:
             running_command.reset(running)
         return self._recorder.record_applied(item, outcome, details)
+
+    def _start_task(self, item: DecodedMessage) -> CommandResult:
+        """Store an event's task, and record the event as applied, so that a repeat is known."""
+        assert item.command is not None
+        try:
+            details = self.runner.start_task(item.command, item.message)
+        except InvalidFollowUp as error:
+            return self._fail_attempt(item, error)
+        event = item._replace(message=item.message._replace(type=START_TASK_TYPE))
+        outcome = self._recorder.record_acceptance(item.command, event.message, version=None)
+        self._recorder.record_applied(event, outcome, details)
+        # The result is counted under the type of the task, which has not run yet.
+        return results.RETRYING
 
     def _answer_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         if entry.status == results.RETRYING:

@@ -96,8 +96,6 @@ class Timeline:
         for row, message in read_all_waiting(self.component.database):
             item = decode_stored_command(self.component, message)
             cause_id = item.message.cause_id
-            if cause_id is None and isinstance(item.command, Task):
-                cause_id = item.command.command_id  # A foreign event has become this task.
             if cause_id is None or item.command is None:
                 continue
             # One that only waits behind others of its aggregate is due already.

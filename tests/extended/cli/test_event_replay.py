@@ -211,9 +211,13 @@ def test_the_rejected_command_of_an_event_is_replayed_without_a_new_translation(
 
 def test_an_event_that_gives_a_task_is_stored_for_the_task_processes(billing):
     billing.publish("a")
+    (letter,) = as_json("dead", "list")
     billing.release(with_task_from_event.thank, task_handlers=(with_task_from_event.Mail,))
     run("dead", "replay", *letter_ids())
-    assert as_json("waiting", "list")[0]["is_task"]
+    billing.apply_due_commands()
+    (task,) = as_json("waiting", "list")
+    assert task["is_task"]
+    assert task["id"] != letter["command_id"]
     run("waiting", "cancel", "--all", "--yes")
     assert "This is a task" in run("dead", "replay", *letter_ids())
     found = as_json("forget", "7", "--aggregate-type", "balance", "--dry-run")

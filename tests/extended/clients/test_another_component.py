@@ -162,9 +162,9 @@ def shop(kitchen: System, postgresql_database: str) -> Iterator[Shop]:
 
 
 def files_of_a_subscriber(name: str) -> dict[str, str]:
-    """Return the page's files with a subscription, and the project's name where the page asks."""
+    """Return the page's files with a subscription, for a project of this name."""
     files = pages.files(PAGE)
-    files["shop/kitchen.py"] = files["shop/kitchen.py"].replace('"shop.', f'"{name}.')
+    files["shop/component.py"] += f"\nNAME = {name!r}\n"
     files["shop/component.py"] += SUBSCRIPTION
     return files
 
@@ -279,7 +279,7 @@ def test_two_components_ask_for_the_same_event_and_each_command_is_applied_once(
         seat_a_guest(kitchen.amqp_url)
         task_processes = [each.start_tasks() for each in askers]
         wait_for(lambda: kitchen.waiting() >= 2, "both commands")
-        assert shop.task_id() == cafe.task_id()
+        assert shop.task_id() != cafe.task_id()
 
         run_until_killed(kitchen, "consume", "after commit before ack")
         kitchen.start("consume")

@@ -24,12 +24,3 @@ def test_the_listings_pass_the_linter(tmp_path):
         command = [PYTHON, "-m", "ruff", *arguments, *settings, "."]
         result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
         assert result.returncode == 0, result.stdout + result.stderr
-
-
-def test_no_listing_takes_the_bare_id_of_a_task_as_a_key():
-    """Two components that subscribe to one event have tasks with equal ids."""
-    bare_id = re.compile(r"""(str\(|= ?|["<]\{)task\.command_id""")
-    patterns = ("README.md", "docs/**/*.md", "examples/*/*/*.py", "worker/client/remote.py")
-    patterns += ("worker/definition/*.py",)
-    paths = [path for pattern in patterns for path in ROOT.glob(pattern)]
-    assert [path.name for path in paths if bare_id.search(path.read_text())] == []

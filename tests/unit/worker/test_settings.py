@@ -192,7 +192,8 @@ def test_an_exchange_of_the_broker_can_be_a_foreign_event_exchange(read):
 
 
 def test_every_setting_has_its_variable():
-    assert {name.lower() for name in VARIABLES} == set(Settings.__dataclass_fields__) - {"team"}
+    names = set(Settings.__dataclass_fields__) - {"project_name", "team"}
+    assert {name.lower() for name in VARIABLES} == names
 
 
 def test_the_page_of_settings_has_a_row_for_every_variable_and_for_no_other():
