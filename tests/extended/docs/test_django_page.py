@@ -141,7 +141,8 @@ def test_reading(world, top_up):
 def test_early_call(top_up):
     with transaction.atomic():
         client.send(top_up, connection=connection)
-        client.call(top_up)
+        with pytest.raises(RuntimeError, match="transaction that is still open"):
+            client.call(top_up)
 """
 
 
@@ -256,9 +257,8 @@ def check_tests_with_pytest(reader: Reader) -> None:
     append(reader, "cards/test_sent.py", pages.example(TESTING_PAGE, "sent commands"))
     for options in ("-n 2", "-p tests.support.reversed_order"):
         output = reader.call("pytest", "-W", "error", *options.split()).stdout
-        assert "10 passed, 2 warnings in" in output
+        assert "10 passed, 1 warning in" in output
         assert re.search(r"test_writing.*\n.*card.TopUp writes by Django's connection", output)
-        assert re.search(r"test_early_call.*\n.*card.TopUp comes before the commit", output)
 
 
 def check_tests_with_manage_py(reader: Reader) -> None:

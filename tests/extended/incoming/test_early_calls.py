@@ -4,6 +4,7 @@ import asyncio
 import subprocess
 import sys
 from contextlib import suppress
+from uuid import uuid4
 
 import psycopg
 import pytest
@@ -162,3 +163,14 @@ def test_with_django_the_call_may_come_in_on_commit_or_in_a_later_block(client, 
     command = [sys.executable, "-c", DJANGO, repr(settings)]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.stdout.strip() == "[True, False, False, False, False]", done.stderr
+
+
+def test_psycopg_needs_no_right_but_that_to_insert(client, postgresql):
+    role, command = f"sender_{uuid4().hex}", Create()
+    with psycopg.connect(address_of(postgresql)) as connection:
+        connection.execute(f"CREATE ROLE {role}")
+        connection.execute(f"GRANT INSERT ON incoming_commands TO {role}")
+        connection.execute(f"SET LOCAL ROLE {role}")
+        client.send(command, connection=connection)
+        assert is_refused(client, command)
+        connection.rollback()
