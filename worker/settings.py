@@ -75,7 +75,7 @@ class Settings(BrokerSettings):
         component_name: The name with which those of the queues and the exchange begin. In a
             project, the default is `NAME` in `component.py`.
         project_name: `NAME` in `component.py`, or else `component_name`. It is part of the ids of
-            follow-ups and tasks, and all shards share it.
+            a foreign event's follow-ups and tasks, and all shards share it.
         command_queue: The queue from which commands are consumed.
         event_exchange: The exchange to which events are published.
         declare: Whether the component declares its queues, its exchange and its bindings.

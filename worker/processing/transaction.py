@@ -437,7 +437,7 @@ class BatchTransaction:
         shared.planner.note_commit(len(settled), needed_savepoints=needed_light)
 
     def _report_commit(self, written: Settled) -> None:
-        """Write the log lines and warnings that had to wait for the commit."""
+        """Write the log lines that had to wait for the commit."""
         failure_log = written.failure_log
         failure_log.write()
         self._shared.unreported_errors.extend(failure_log.errors)

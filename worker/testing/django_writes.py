@@ -7,8 +7,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any
 
-from worker.definition.advice import Advice
-from worker.testing.summary import show_warnings
+from worker.testing.summary import show_warning
 
 _WRITE_PATTERN = re.compile(
     r"\b((INSERT( OR \w+| IGNORE)?|MERGE|REPLACE)\s+INTO"
@@ -39,7 +38,7 @@ class DjangoWriteWatch:
     ) -> object:
         if command_type not in self._warned_types and _WRITE_PATTERN.search(str(sql)):
             self._warned_types.add(command_type)
-            show_warnings([_advice(command_type)])
+            show_warning(_advice(command_type))
         return execute(sql, *rest)
 
 
@@ -55,10 +54,9 @@ def _django_connections() -> list[Any]:
     return connections
 
 
-def _advice(command_type: str | None) -> Advice:
-    return Advice(
-        "django-write",
+def _advice(command_type: str | None) -> str:
+    return (
         f"A handler or listener of {command_type} writes by Django's connection. In production, a"
-        " command can run again after a rollback, and each such write stays.",
-        "Move the write to a task, or use `unit_of_work.session`: see docs/how-to/projection.md.",
+        " command can run again after a rollback, and each such write stays."
+        " Move the write to a task, or use `unit_of_work.session`: see docs/how-to/projection.md."
     )

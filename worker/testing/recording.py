@@ -13,8 +13,7 @@ from worker.amqp.sending_channel import Destination
 from worker.client.requests import Request
 from worker.client.transport import SentCommand, Transport, recorders
 from worker.component import Component
-from worker.definition.advice import Advice
-from worker.testing.summary import show_warnings
+from worker.testing.summary import show_warning
 
 T = TypeVar("T")
 
@@ -80,7 +79,7 @@ def receiving(receiver: Receiver) -> AbstractContextManager[None]:
             f"`{name}` does not get what an earlier fixture has sent: {', '.join(sorted(missed))}."
         )
         remedy = f"Add `{name}` to the arguments of the fixture that sends."
-        show_warnings([Advice("sent-too-early", problem, remedy)])
+        show_warning(f"{problem} {remedy}")
     return _listed(_receivers, receiver)
 
 

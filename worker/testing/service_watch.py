@@ -7,8 +7,7 @@ from functools import partial
 from persistence.application import noticing_other_commits
 from persistence.engine.database import Database
 from persistence.engine.errors import CommandRefused, PersistenceError
-from worker.definition.advice import Advice
-from worker.testing.summary import show_warnings
+from worker.testing.summary import show_warning
 
 _MISSING_OBJECT_ADVICE = (
     "If the test's database lacks a table, pass `metadata` to the `Service`. If it lacks a stored"
@@ -24,7 +23,7 @@ _REFUSAL_ADVICE = (
 @contextmanager
 def watching_service(database: Database, command_type: str | None) -> Iterator[None]:
     """Warn of a commit by another engine, and explain an error that the database has raised."""
-    warn = partial(show_warnings, [_advise_on_commit(command_type)])
+    warn = partial(show_warning, _advise_on_commit(command_type))
     try:
         with noticing_other_commits(database, warn):
             yield
@@ -36,11 +35,10 @@ def watching_service(database: Database, command_type: str | None) -> Iterator[N
         raise
 
 
-def _advise_on_commit(command_type: str | None) -> Advice:
-    return Advice(
-        "other-engine",
+def _advise_on_commit(command_type: str | None) -> str:
+    return (
         f"The handler of {command_type} commits by another engine. In production, a command can"
-        " run again after a rollback, and each such write stays.",
-        "Move the write to a task, or give that code `Session(bind=self.session.connection(),"
-        ' join_transaction_mode="create_savepoint")`.',
+        " run again after a rollback, and each such write stays."
+        " Move the write to a task, or give that code `Session(bind=self.session.connection(),"
+        ' join_transaction_mode="create_savepoint")`.'
     )

@@ -1,12 +1,8 @@
 """Shows warnings about a project's code in pytest's summary."""
 
 import warnings
-from collections.abc import Iterable
-
-from worker.definition.advice import Advice
 
 
-def show_warnings(advices: Iterable[Advice]) -> None:
-    """Show warnings past the filters: with `-W error`, they would fail tests of code that runs."""
-    for advice in advices:
-        warnings.showwarning(UserWarning(str(advice)), UserWarning, "ddd-component", 0)
+def show_warning(text: str) -> None:
+    """Show a warning past the filters: with `-W error`, it would fail tests of code that runs."""
+    warnings.showwarning(UserWarning(text), UserWarning, "ddd-component", 0)

@@ -271,7 +271,9 @@ def test_a_timestamp_takes_no_naive_datetime_in_sql(database, way):
             for _ in range(2):
                 unit.insert(table, {"at": NAIVE_NOON} if way == "insert" else {})
 
-    with pytest.raises((PersistenceError, sa.exc.StatementError), match=r"(?s)visits.*zone|zone.*visits"):
+    with pytest.raises(
+        (PersistenceError, sa.exc.StatementError), match=r"(?s)visits.*zone|zone.*visits"
+    ):
         commit(database, use)
 
 
