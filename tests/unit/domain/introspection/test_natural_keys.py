@@ -115,11 +115,11 @@ def test_a_column_that_does_not_hold_the_id_exactly_is_refused(project, id_type,
     assert "bank.AccountDTO.id is kept as" in project.refusal(before=TABLE.format(column), **parts)
 
 
-def test_a_uuid_column_decides_over_the_annotation(project):
-    wire = project.start(
+def test_an_id_that_is_declared_as_text_is_refused_with_a_uuid_column(project):
+    line = project.refusal(
         before=TABLE.format("Uuid"), open="code: UUID", key="code", dto="id: str", entry=MAPPING
     )
-    assert [content(event) for event in wire.send("account.Open", code=ID)] == [{"code": ID}]
+    assert line.startswith("bank.AccountDTO.id is declared as str, which its column Uuid() does")
 
 
 @pytest.mark.parametrize(
