@@ -6,9 +6,10 @@ Those libraries are recognized by their names, and never imported.
 from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
 
 import dataclasses
+from numbers import Number
 from typing import Annotated, Any, get_args
 
-from marshmallow import Schema, fields
+from marshmallow import Schema, fields, validate
 
 from domain.introspection.annotations import (
     annotation_extras,
@@ -37,6 +38,8 @@ _OUR_NAMES_BY_LIMIT: dict[str, tuple[str, ...]] = {
     "uuid_version": (),
     "func": (),  # of a validator
 }
+# The limits of `Meta` include their value.
+_BEYOND_LIMIT = {"gt": "<the first value above {}>", "lt": "<the last value below {}>"}
 # These classes are limits by themselves.
 _LIMIT_CLASS_NAMES = ("EmailStr", "FutureDate", "FutureDatetime", "PastDate", "PastDatetime")
 # Every decimal has these, so they do not show that somebody has thought of its limits.
@@ -82,7 +85,7 @@ def _is_validated_by_method(schema: Schema, name: str) -> bool:
         # marshmallow 3 takes one name.
         if name in options.get("field_names", [options.get("field_name")]):
             return True
-    return bool(schema._hooks["validates_schema"])
+    return False
 
 
 def _check_field(field: Any, hint: Any, place: str, enclosing: tuple[type, ...]) -> None:
@@ -112,6 +115,8 @@ def _package_of(cls: type[Any]) -> str:
 
 def _limits_of(extra: Any) -> dict[str, Any]:
     """Return the limits in one of the objects that `Annotated` adds to a type, by name."""
+    if isinstance(extra, validate.Validator):
+        return {"func": extra}
     cls = extra if isinstance(extra, type) else type(extra)
     if _LIBRARIES.isdisjoint(map(_package_of, cls.__mro__)) or "Serializer" in cls.__name__:
         return {}
@@ -140,13 +145,14 @@ def _describe(place: str, name: str, value: Any) -> str:
         written = f"the validator {getattr(value, '__name__', type(value).__name__)}"
     problem = f"{place} has a limit of another library, which is not enforced: {written}."
     our_names = _OUR_NAMES_BY_LIMIT.get(name)
-    if not our_names:
+    if not our_names or not isinstance(value, Number):
         return (
             f"{problem} `Meta` has no such limit: check the value in `__post_init__`, and remove"
             " the limit from the type."
         )
-    metas = " or ".join(f"`Meta({each}=...)`" for each in our_names)
+    shown = _BEYOND_LIMIT.get(name, "{}").format(value)
+    metas = " or ".join(f"`Meta({each}={shown})`" for each in our_names)
     return (
-        f"{problem} Add {metas} from `domain` to its `Annotated`, with the last value that is"
-        " allowed. If a schema of yours declares the field, set the limit there instead."
+        f"{problem} Add {metas} from `domain` to its `Annotated`. If you have written a schema that"
+        " declares the field, set the limit there instead."
     )

@@ -3,23 +3,19 @@
 from collections.abc import Callable
 from typing import Any
 
-from marshmallow import Schema, ValidationError, fields, validate
+from marshmallow import Schema, ValidationError, validate
 
 from schemas.checks import walk_schema_fields
-from schemas.fields import Nested
 
 _INVALID = "Invalid value."
 
 
 def make_false_invalid(schema: Schema) -> None:
     """Wrap the project's validators in a schema, and in the schemas that it contains."""
-    _wrap_methods(schema)
     for field in walk_schema_fields(schema):
         message = str(field.error_messages.get("validator_failed", _INVALID))
         # The copies of a field share this list, also those that a recursive schema makes later.
         field.validators[:] = [_wrap(each, message) for each in field.validators]
-        if isinstance(field, Nested | fields.Nested):
-            _wrap_methods(field.schema)
 
 
 def _wrap(validator: Any, message: str) -> Any:
@@ -30,12 +26,6 @@ def _wrap(validator: Any, message: str) -> Any:
     if isinstance(validator, _Checked) or type(validator).__module__ == validate.__name__:
         return validator
     return _Checked(validator, message, may_return_value=isinstance(validator, validate.Validator))
-
-
-def _wrap_methods(schema: Schema) -> None:
-    for name, _, _ in (*schema._hooks["validates"], *schema._hooks["validates_schema"]):
-        if name not in vars(schema):
-            vars(schema)[name] = _Checked(getattr(schema, name), _INVALID, may_return_value=True)
 
 
 class _Checked(validate.Validator):
@@ -54,8 +44,8 @@ class _Checked(validate.Validator):
         self._message = message
         self._may_return_value = may_return_value
 
-    def __call__(self, value: Any, *arguments: Any, **options: Any) -> object:
-        result = self._validator(value, *arguments, **options)
+    def __call__(self, value: Any) -> object:
+        result = self._validator(value)
         if result is False and not (value is False and self._may_return_value):
             raise ValidationError(self._message)
         return result

@@ -61,5 +61,15 @@ def _may_be_used(module: ModuleType, name: str, meant: str) -> bool:
         tree = ast.parse(inspect.getsource(module))
     except (OSError, TypeError):  # It has no source file.
         return hasattr(module, meant)
+    building = [node for node in ast.walk(tree) if _adds_entries(node, name)]
+    return _count_reads(tree, name) > sum(_count_reads(node, name) for node in building)
+
+
+def _adds_entries(node: ast.AST, name: str) -> bool:
+    beginnings = (f"{name} = ", f"{name}.append(", f"{name}.extend(", f"{name}.add(")
+    return isinstance(node, ast.Assign | ast.Expr) and ast.unparse(node).startswith(beginnings)
+
+
+def _count_reads(tree: ast.AST, name: str) -> int:
     names = (node for node in ast.walk(tree) if isinstance(node, ast.Name))
-    return any(node.id == name and isinstance(node.ctx, ast.Load) for node in names)
+    return sum(node.id == name and isinstance(node.ctx, ast.Load) for node in names)

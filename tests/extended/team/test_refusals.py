@@ -23,7 +23,7 @@ def test_charge(world):
     world.run_task(*world.tasks)
 """
 LIMIT = "careless.Book.amount has a limit of another library, which is not enforced: gt=0."
-META = "Add `Meta(min=...)`"
+META = "Add `Meta(min=<the first value above 0>)`"
 
 
 @pytest.fixture

@@ -54,8 +54,13 @@ def pydantic_part(hint):
 @pytest.mark.parametrize(
     ("hint", "words"),
     [
-        (Annotated[int, Field(gt=0)], r"Order\.value .*: gt=0\. Add `Meta\(min=...\)`"),
-        (pydantic.conint(le=9), r"le=9\. Add `Meta\(max="),
+        (
+            Annotated[int, Field(gt=0)],
+            r"Order\.value .*: gt=0\. Add .*min=<the first value above 0",
+        ),
+        (pydantic.conint(le=9), r"le=9\. Add `Meta\(max=9\)"),
+        (Annotated[date, Gt(date.min)], "`__post_init__`"),
+        (Annotated[int, marshmallow.validate.Range(min=1)], "the validator Range"),
         (Annotated[int, msgspec.Meta(ge=0)], "ge=0"),
         (Annotated[int, Gt(0), Meta(description="An amount.")], "gt=0"),
         (Annotated[int, Gt(0), Meta(max=9)], "gt=0"),
@@ -130,6 +135,12 @@ def test_a_schema_of_the_project_may_have_the_limit(hint, members):
 def test_a_meta_does_not_count_if_a_schema_of_the_project_reads_the_field(field):
     with pytest.raises(CatalogueError, match="set the limit there"):
         start(Annotated[PositiveInt, Meta(min=1)], value=field)
+
+
+def test_a_check_of_the_whole_schema_does_not_count():
+    whole = marshmallow.validates_schema(lambda *_, **__: None)
+    with pytest.raises(CatalogueError, match="gt=0"):
+        start(PositiveInt, value=fields.Integer(required=True), check=whole)
 
 
 def test_a_limit_in_a_task_is_refused():

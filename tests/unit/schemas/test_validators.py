@@ -51,7 +51,7 @@ class Tree(Schema):
 class ByMethod:
     @validates("value")
     def check(self, value, **_):
-        return value if isinstance(value, bool) else value > 0
+        return value > 0
 
 
 class AsWhole:
@@ -103,10 +103,8 @@ def test_false_counts_at_any_depth(field, value, path):
 
 
 @pytest.mark.parametrize("base", [ByMethod, AsWhole])
-def test_false_from_a_method_of_the_schema_counts(base):
-    assert decode(fields.Integer(), 5, base) == 5
-    with pytest.raises(Undecodable, match="Invalid value"):
-        decode(fields.Integer(), -500, base)
+def test_what_a_method_of_the_schema_returns_means_nothing(base):
+    assert decode(fields.Integer(), -500, base) == -500
 
 
 class Choice(validate.OneOf):
@@ -124,7 +122,7 @@ class Choice(validate.OneOf):
     ],
 )
 def test_the_value_false_stays_valid(validator):
-    assert decode(fields.Boolean(validate=validator), False, ByMethod) is False
+    assert decode(fields.Boolean(validate=validator), False) is False
 
 
 def test_a_function_may_return_a_zero_that_it_was_given():

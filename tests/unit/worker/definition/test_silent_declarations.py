@@ -52,6 +52,8 @@ def read(tmp_path, monkeypatch):
         ("REACTION = react", "REACTIONS"),
         ("REACTION = (react,); REACTIONS = ()", "REACTIONS"),
         ("reactions = [react]; REACTIONS = (print,)", "REACTIONS"),
+        ("REACTION = []; REACTION.append(react)", "REACTIONS"),
+        ("REACTION = (); REACTION = (*REACTION, react)", "REACTIONS"),
         ("schedule = NIGHTLY", "SCHEDULES"),
         ("TASKHANDLERS = (Mails,)", "TASK_HANDLERS"),
         ("ON_STARTUP = (prepare,)", "ON_START"),
