@@ -32,7 +32,7 @@ class NewRow(NamedTuple):
 class Insertion(NamedTuple):
     """A command as a row for the table `incoming_commands` of a schema."""
 
-    command_id: str
+    command: object
     schema: str | None
     row: NewRow
 
@@ -88,14 +88,14 @@ def check_async_connection(connection: object) -> None:
 
 
 def _insert_with_sqlalchemy(connection: Session | sa.Connection, insertion: Insertion) -> None:
-    command_id, schema, row = insertion
+    command, schema, row = insertion
     bind = _bind_of(connection, _build_insert(schema, row))
     schema = _schema_on(bind.dialect.name, schema)
     with _explaining_missing_table(schema):
         result = connection.execute(_build_insert(schema, row))
     assert isinstance(result, sa.CursorResult)
     # Not the session's own transaction, which may be only a part of the connection's.
-    uncommitted.remember_for_sqlalchemy(result.connection, command_id)
+    uncommitted.remember_for_sqlalchemy(result.connection, command)
 
 
 def _bind_of(connection: Session | sa.Connection, insert: sa.Insert) -> sa.Engine | sa.Connection:
@@ -119,21 +119,21 @@ def _build_insert(schema: str | None, row: NewRow) -> sa.Insert:
 
 
 def _insert_with_psycopg(connection: psycopg.Connection[Any], insertion: Insertion) -> None:
-    command_id, schema, row = insertion
+    command, schema, row = insertion
     statement = f"{_insert_as_text(schema)} RETURNING txid_current()"
     # Not `connection.cursor()`, whose class may expect other placeholders.
     cursor = psycopg.Cursor(connection, row_factory=tuple_row)
     with cursor, _explaining_missing_table(schema):
         # A prepared statement would stay behind in a pooler.
         for (transaction_id,) in cursor.execute(statement, row, prepare=False):
-            uncommitted.remember_for_psycopg(connection, transaction_id, command_id)
+            uncommitted.remember_for_psycopg(connection, transaction_id, command)
 
 
 def _insert_with_django(connection: Any, insertion: Insertion) -> None:
     schema = _schema_on(connection.vendor, insertion.schema)
     with connection.cursor() as cursor, _explaining_missing_table(schema):
         cursor.execute(_insert_as_text(schema), insertion.row)
-    uncommitted.remember_for_django(cursor.db, insertion.command_id)
+    uncommitted.remember_for_django(cursor.db, insertion.command)
 
 
 def _insert_as_text(schema: str | None) -> str:

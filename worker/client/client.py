@@ -256,7 +256,7 @@ class Client:
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
-        _refuse_uncommitted(message)
+        _refuse_uncommitted(command, message)
         self._transport_for(command).perform(request)
         assert request.reply is not None
         return read_outcome(request.reply)
@@ -296,7 +296,7 @@ class Client:
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
-        _refuse_uncommitted(message)
+        _refuse_uncommitted(command, message)
         await self._transport_for(command).perform_async(request)
         assert request.reply is not None
         return read_outcome(request.reply)
@@ -329,7 +329,7 @@ class Client:
                 " a database of its own. Send it after the commit, without a connection."
             )
         row = row_from_message(settings.component_name, message)
-        return Insertion(message.command_id, settings.database_schema, row)
+        return Insertion(command, settings.database_schema, row)
 
     def _transport_for(self, command: object) -> Transport:
         self._require_open()
@@ -356,8 +356,8 @@ def _refuse_connection(connection: object) -> None:
         )
 
 
-def _refuse_uncommitted(message: CommandMessage) -> None:
-    if is_uncommitted(message.command_id):
+def _refuse_uncommitted(command: object, message: CommandMessage) -> None:
+    if is_uncommitted(command):
         raise RuntimeError(
             f"{message.type} was sent in a transaction that is still open. A call would apply it"
             " even if that transaction is rolled back. Call after the outermost transaction has"

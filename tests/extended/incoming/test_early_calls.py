@@ -3,7 +3,9 @@
 import asyncio
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import replace
 from uuid import uuid4
 
 import psycopg
@@ -49,6 +51,13 @@ view(command, sends=False)
 client.send(command, connection=connection)
 with transaction.atomic():
     seen.append(is_refused(client, command))
+if connection.vendor == "postgresql":
+    transaction.set_autocommit(False)
+    client.send(command, connection=connection)
+    assert is_refused(client, command)
+    transaction.commit()
+    connection.cursor().execute("SELECT 1")
+    assert not is_refused(client, command)
 print(seen)
 """
 
@@ -99,6 +108,15 @@ def test_the_commit_of_a_session_within_a_transaction_is_not_enough(client, post
         session.commit()
         assert is_refused(client, command)
     assert not is_refused(client, command)
+
+
+def test_only_the_caller_or_the_same_object_is_refused(client, postgresql):
+    command = Create()
+    with Session(engine_of(postgresql)) as session, ThreadPoolExecutor() as other_request:
+        client.send(command, connection=session)
+        assert is_refused(client, replace(command))
+        assert other_request.submit(is_refused, client, command).result()
+        assert not other_request.submit(is_refused, client, replace(command)).result()
 
 
 def test_a_hook_after_the_commit_may_call(client, database):
