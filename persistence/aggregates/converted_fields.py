@@ -39,9 +39,9 @@ class Conversion(sa.TypeDecorator[Any]):
         """Convert a value to the declared type. Raise `ValueError` if it stands for none."""
         if not isinstance(value, self.stored):
             return value
-        if self.kind is bool and value not in (0, 1):
-            return value  # An application may write -1 or 2, and `bool` would change that.
-        return self.kind(value)
+        typed = self.kind(value)
+        # An application may write -1, which a `bool` or an `IntFlag` would change.
+        return value if self.stored is int and typed != value else typed
 
     def to_stored(self, value: Any) -> Any:
         """Convert a value for its column. One of another type is left to the column's check."""

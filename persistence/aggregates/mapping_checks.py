@@ -24,6 +24,7 @@ from persistence.columns import FiniteFloat, metadata
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.engine.statements import is_expression
+from persistence.engine.time_zones import has_local_zone
 from persistence.engine.value_checks import (
     enable_column_value_check,
     get_value_check_of_column,
@@ -215,10 +216,13 @@ def _check_orm_values_before_write(
     values = vars(dto)
     state = instance_state(dto)
     assigned = state.committed_state if state.persistent else values
+    converts_utc = has_local_zone(connection)
     for name, column in _columns_by_field(mapper).items():
         if name not in values or name not in assigned:
             continue
-        check = get_value_check_of_column(column, connection.dialect.name)
+        check = get_value_check_of_column(
+            column, connection.dialect.name, converts_utc=converts_utc
+        )
         if check and not is_expression(values[name]):
             values[name] = check.apply(values[name])
 

@@ -44,8 +44,8 @@ def merge_fields_with_stored_json(
             raise StatementRefused(
                 f"A change of {table}.{name} would lose {', '.join(merge.lost_parts)}, which this"
                 " release does not know. A newer release has migrated the database: let that one"
-                " apply the command. To stay with this release, run the newer one's"
-                " `alembic downgrade`."
+                " apply the command. To stay with this release, undo those migrations by the newer"
+                " one's `alembic downgrade REVISION`, which drops the data that they have added."
             )
     return values
 

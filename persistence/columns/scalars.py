@@ -8,8 +8,8 @@ import orjson
 import sqlalchemy as sa
 
 NO_TIME_ZONE_MESSAGE = (
-    "the datetime has no time zone: use self.now or datetime.now(UTC), and not datetime.utcnow() or"
-    " datetime.now()"
+    "the datetime has no time zone: use datetime.now(UTC) or the handler's self.now, and not"
+    " datetime.utcnow() or datetime.now()"
 )
 
 # SQLite numbers rows itself only where the key is exactly INTEGER.

@@ -19,9 +19,11 @@ from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.columns.custom_types import is_custom
 from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
+from persistence.engine.casts import custom_column_keys
 from persistence.engine.custom_values import custom_value_check
 from persistence.engine.database import Transaction
 from persistence.engine.statements import is_expression, names_table
+from persistence.engine.time_zones import has_local_zone
 from persistence.engine.value_checks import DIALECTS, ColumnValueCheck
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
@@ -87,8 +89,8 @@ class RowBuffer:
             column_keys[name]: value if isinstance(value, IMMUTABLE_TYPES) else _copy(name, value)
             for name, value in values.items()
         }
-        for key, check in _custom_checks(table, self._transaction.database.engine.name).items():
-            check.apply(row.get(key))
+        if custom_column_keys(table):
+            _check_custom_values(table, row, self._transaction.connection)
         self._rows.append(NewRow(table, row))
         self._tables.add(table)
         self._tables_of_command.add(table)
@@ -224,12 +226,21 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
     return table, {name: column.key for name, column in columns.items()}
 
 
+def _check_custom_values(table: sa.Table, row: RowValues, connection: sa.Connection) -> None:
+    checks = _custom_checks(table, connection.dialect.name, has_local_zone(connection))
+    for key, check in checks.items():
+        check.apply(row.get(key))
+
+
 @lru_cache(_MAX_CACHED_TABLES)
-def _custom_checks(table: sa.Table, dialect_name: str) -> dict[str, ColumnValueCheck]:
+def _custom_checks(
+    table: sa.Table, dialect_name: str, converts_utc: bool
+) -> dict[str, ColumnValueCheck]:
+    dialect = DIALECTS[dialect_name]
     return {
         column.key: ColumnValueCheck(f"{table.name}.{column.name}", check)
         for column in table.columns
-        if (check := custom_value_check(column.type, DIALECTS[dialect_name]))
+        if (check := custom_value_check(column.type, dialect, converts_utc=converts_utc))
     }
 
 

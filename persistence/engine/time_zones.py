@@ -1,12 +1,20 @@
 """Reads PostgreSQL's times in UTC, also in a session with another time zone."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import psycopg
+import sqlalchemy as sa
 from psycopg.abc import Buffer
 from psycopg.adapt import Loader
 
 _CALENDAR_CYCLE_YEARS = 400
+_ZERO = timedelta()
+
+
+def has_local_zone(connection: sa.Connection) -> bool:
+    """Tell whether the time zone of a session is ever another than UTC."""
+    driver = connection.connection.driver_connection
+    return isinstance(driver, psycopg.Connection) and driver.info.timezone.utcoffset(None) != _ZERO
 
 
 class UtcLoader(Loader):

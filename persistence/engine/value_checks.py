@@ -15,7 +15,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from domain.durations import check_duration
-from persistence.columns import Duration, FiniteFloat, Timestamp
+from persistence.columns import Duration, FiniteFloat, Timestamp, metadata
 from persistence.columns.decimals import DecimalLimits
 from persistence.columns.scalars import require_time_zone, to_finite_float
 from persistence.engine.custom_values import custom_value_check
@@ -64,18 +64,22 @@ def check_rows_before_storing(
     ]
 
 
-def get_value_check_of_column(column: sa.Column[Any], dialect_name: str) -> ColumnValueCheck | None:
+def get_value_check_of_column(
+    column: sa.Column[Any], dialect_name: str, *, converts_utc: bool = False
+) -> ColumnValueCheck | None:
     """Return the check that a column stores its values exactly, or None if it needs none."""
-    return _value_checks_by_column_key(column.table, dialect_name).get(column.key)
+    return _value_checks_by_column_key(column.table, dialect_name, converts_utc).get(column.key)
 
 
 @cache
-def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str, ColumnValueCheck]:
+def _value_checks_by_column_key(
+    table: sa.Table, dialect_name: str, converts_utc: bool = False
+) -> dict[str, ColumnValueCheck]:
     dialect = DIALECTS[dialect_name]
     checks = {}
     for column in table.columns:
         field = column.info.get(_COLUMN_INFO_KEY_FOR_DTO_FIELD)
-        if field and (convert := _check_function_for(column, dialect)):
+        if field and (convert := _check_function_for(column, dialect, converts_utc)):
             checks[column.key] = ColumnValueCheck(field, convert)
     return checks
 
@@ -87,7 +91,7 @@ def is_plain_numeric(column_type: sa.types.TypeEngine[Any]) -> bool:
 
 
 def _check_function_for(  # noqa: PLR0911 - one return for each column type
-    column: sa.Column[Any], dialect: sa.Dialect
+    column: sa.Column[Any], dialect: sa.Dialect, converts_utc: bool
 ) -> Callable[[Any], Any] | None:
     """Return the function that checks the values of a column, if it needs one."""
     column_type = column.type.dialect_impl(dialect)
@@ -101,7 +105,7 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     if is_plain_numeric(column.type):
         return _numeric_check(column_type, dialect) if is_postgresql else _refuse_decimal_on_sqlite
     if not type(column_type).__module__.startswith("sqlalchemy."):
-        return custom_value_check(column.type, dialect)
+        return custom_value_check(column.type, dialect, converts_utc=converts_utc)
     if isinstance(column_type, sa.Integer):
         return _check_integer
     if is_float_type(column_type):
@@ -118,8 +122,13 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
         return _check_date
     if isinstance(column_type, sa.DateTime):
         keeps_zone = is_postgresql and column_type.timezone
-        return _check_datetime if keeps_zone else _check_naive_datetime
+        return _zoned_datetime_check(column) if keeps_zone else _check_naive_datetime
     return None
+
+
+def _zoned_datetime_check(column: sa.Column[Any]) -> Callable[[Any], Any]:
+    # An application may rely on the zone of the session.
+    return _check_timestamp if column.table.metadata is metadata else _check_datetime
 
 
 def _wrong_type_error(expected: str, value: object) -> TypeError:

@@ -1,7 +1,7 @@
 """A value that a handler stores or publishes arrives unchanged, or the attempt fails."""
 
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, make_dataclass, replace
 from datetime import UTC, date, datetime, timedelta, timezone
 from datetime import time as time_of_day
 from decimal import Decimal
@@ -12,10 +12,12 @@ from uuid import UUID, uuid4
 import marshmallow
 import pytest
 import sqlalchemy as sa
+from sqlalchemy.orm import registry
 
 from domain import JsonValue
 from domain.messages import CommandRejected
 from persistence import Timestamp, UnitOfWork
+from persistence.aggregates.mapping_checks import enable_value_checks_before_write
 from persistence.batches.batch import Batch
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.errors import PersistenceError, StatementRefused
@@ -308,7 +310,7 @@ def own_type(sql_type, write=lambda value: value, read=lambda value: value):
         impl = sql_type
         cache_ok = True
 
-        def process_bind_param(self, value, dialect):
+        def process_bind_param(self, value, _dialect):
             return None if value is None else write(value)
 
         def process_result_value(self, value, dialect):
@@ -345,7 +347,9 @@ def store_by_own_type(request, database):
         (own_type(sa.DateTime), NOON_IN_BERLIN),
         (own_type(own_type(sa.DateTime), datetime.fromisoformat), "2026-01-31T12:00+02:00"),
         (own_type(sa.Time), NOON_IN_BERLIN.timetz()),
+        (own_type(sa.Time), "12:00+02:00"),
         (own_type(sa.Date), NAIVE_NOON),
+        (own_type(sa.Date), "2026-01-31T12:00"),
         (own_type(sa.Text), ["a", "b c"]),
         (own_type(sa.String(20), tuple), "ab"),
         (own_type(sa.Integer, lambda amount: amount * 100), Decimal("0.125")),
@@ -370,6 +374,31 @@ def test_an_own_type_passes_on_nothing_that_would_change(store_by_own_type, colu
 )
 def test_an_own_type_may_rely_on_a_cast_that_loses_nothing(store_by_own_type, column_type, value):
     assert store_by_own_type(column_type, value) == value
+
+
+def test_an_own_type_may_pass_on_the_error_of_a_float(store_by_own_type):
+    cents = own_type(sa.Integer, lambda price: price * 100, round)
+    assert store_by_own_type(cents, 100.10 - 100) == 10
+
+
+@pytest.mark.parametrize("way", ["orm", "insert"])
+def test_a_time_in_utc_is_not_moved_to_the_zone_of_the_session(postgresql, way):
+    column = sa.Column("value", own_type(sa.DateTime))
+    table = sa.Table("visits", sa.MetaData(), sa.Column("id", sa.Integer, primary_key=True), column)
+    table.create(postgresql.engine)
+    visit = make_dataclass("Visit", ["id", "value"])
+    registry().map_imperatively(visit, table)
+    enable_value_checks_before_write(visit)
+
+    def store(unit):
+        unit.session.execute(sa.text("SET LOCAL TimeZone = 'Europe/London'"))
+        if way == "orm":
+            unit.session.add(visit(1, NOON))
+        else:
+            unit.insert(table, {"id": 1, "value": NOON})
+
+    with pytest.raises(StatementRefused, match="passes on a time in UTC"):
+        commit(postgresql, store)
 
 
 @pytest.mark.parametrize(

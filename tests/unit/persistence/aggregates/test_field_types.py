@@ -27,7 +27,7 @@ from persistence.aggregates.verification import verify_stored_aggregates_by_page
 from persistence.aggregates.views import SQLViews
 from persistence.batches.batch import Batch
 from persistence.columns import Choice, ExactDecimal, Timestamp, metadata
-from persistence.engine.errors import MappingError
+from persistence.engine.errors import MappingError, StatementRefused
 from tests.support import interpreter
 from tests.support.records import Records, record_aggregate
 
@@ -241,6 +241,23 @@ def test_a_column_of_our_own_converts(database, own_tables, column_type, value, 
     seen += [new.value, views.list(value=value)[0].value, snapshot.read(None, 1).states[1]["value"]]
     assert list(map(repr, seen)) == [repr(value)] * 4
     assert database.read(sa.select(mapping.table.c.value)) == [(text,)]
+
+
+@pytest.mark.parametrize("kind", [Right, bool])
+def test_a_number_that_its_class_would_change_is_kept(database, own_tables, kind):
+    mapping = mapping_with(sa.Integer, kind, own_tables)
+    mapping.table.create(database.engine)
+
+    store(database, mapping.dto(1, 1, -1))
+
+    assert database.read(sa.select(mapping.table.c.value)) == [(-1,)]
+
+
+def test_a_column_of_our_own_with_a_zone_takes_no_naive_datetime(postgresql, own_tables):
+    mapping = mapping_with(sa.DateTime(timezone=True), datetime, own_tables)
+    mapping.table.create(postgresql.engine)
+    with pytest.raises(StatementRefused, match="has no time zone"):
+        store(postgresql, mapping.dto(1, 1, datetime.fromisoformat("2026-01-31T12:00")))
 
 
 def test_a_text_that_no_command_has_changed_keeps_its_spelling(database, own_tables):
