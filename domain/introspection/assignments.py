@@ -6,26 +6,17 @@ import sys
 from collections.abc import Iterable, Iterator
 from functools import cached_property, partial
 from types import CodeType, FunctionType, ModuleType
-from typing import NamedTuple
 
-# With these, code can assign an attribute whose name it computes.
+# With these, code can assign an attribute whose name is a text.
 _DYNAMIC_NAMES = frozenset({"setattr", "__setattr__", "vars", "__dict__"})
 _SKIPPED_PACKAGES = frozenset({*sys.stdlib_module_names, "sqlalchemy", "persistence"})
 
 
-class Assignments(NamedTuple):
-    """The names of the attributes that some code assigns, and whether it may assign others."""
-
-    names: frozenset[str]
-    has_computed_names: bool
-
-
-def find_assignments(
+def find_assigned_names(
     cls: type, method_names: Iterable[str], functions: Iterable[object]
-) -> Assignments:
+) -> frozenset[str]:
     """Examine methods of a class, further functions, and all functions that these name."""
     names: set[str] = set()
-    has_computed_names = False
     pending = [*_attributes_of(cls.__mro__, method_names), *functions]
     seen: set[FunctionType] = set()
     while pending:
@@ -34,10 +25,9 @@ def find_assignments(
             for code in _with_inner_code(function.__code__):
                 names.update(_stored_names(code))
                 if not _DYNAMIC_NAMES.isdisjoint(code.co_names):
-                    has_computed_names = True
                     names.update(each for each in code.co_consts if isinstance(each, str))
                 pending += _named_objects(cls, function, code.co_names)
-    return Assignments(frozenset(names), has_computed_names)
+    return frozenset(names)
 
 
 def _functions_in(value: object) -> Iterator[FunctionType]:

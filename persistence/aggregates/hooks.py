@@ -28,6 +28,7 @@ _KNOWN_MODULES = (
     "sqlalchemy.ext.mutable",
     "sqlalchemy.orm.descriptor_props",
 )
+_LIBRARY_MODULES = (*_KNOWN_MODULES, "sqlalchemy.")
 
 
 def registrations(session: Session) -> object:
@@ -47,11 +48,12 @@ def find_mapper_hook(mapper: Mapper[Any]) -> str | None:
 
 
 def find_building_hooks(mapper: Mapper[Any]) -> list[Any]:
-    """Return the hooks, validators and the `reconstructor` that run while an object is made."""
+    """Return a project's hooks, validators and `reconstructor`, which run as an object is made."""
     dispatch = mapper.class_manager.dispatch
     hooks = [_unwrapped(hook) for hook in (*dispatch.init, *dispatch.load, *dispatch.refresh)]
     validators = [method for method, _ in mapper.validators.values()]
-    return [*hooks, *validators, mapper._reconstructor]
+    found = filter(None, [*hooks, *validators, mapper._reconstructor])
+    return [each for each in found if not _module_of(each).startswith(_LIBRARY_MODULES)]
 
 
 def has_own_hook(connection: Connection) -> bool:

@@ -273,7 +273,7 @@ class IdentityMap(ABC, Generic[D]):
                     raise AttributeError(problem)
 
     def _describe_stray_attribute(self, dto: D) -> str | None:
-        return describe_stray_attribute(dto)
+        return describe_stray_attribute(dto, self.dto_class)
 
     @property
     def is_undoable(self) -> bool:

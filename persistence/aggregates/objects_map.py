@@ -325,7 +325,7 @@ def _dto_may_differ_from_stored_row(dto: Any) -> bool:
 
 def _describe_stray_attribute(dto: Any) -> str | None:
     for state in orm_states_of_dto_and_children(dto):
-        if problem := describe_stray_attribute(state.obj()):
+        if problem := describe_stray_attribute(state.obj(), type(dto)):
             return problem
     return None
 

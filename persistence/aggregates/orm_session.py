@@ -1,6 +1,5 @@
 """The SQLAlchemy session of a segment, which notes what each command does with it."""
 
-import re
 import sqlite3
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import closing
@@ -28,12 +27,6 @@ from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
 
 HeldLocks = set[tuple[type, AggregateId]]
-
-_SAVEPOINT_PATTERN = re.compile(
-    r"\s*(SAVEPOINT|((?P<release>RELEASE)|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO)(\s+SAVEPOINT)?)"
-    r'\s+"?(?P<name>\w+)',
-    re.IGNORECASE,
-)
 
 
 @dataclass(slots=True)
@@ -195,12 +188,17 @@ class UnitOfWorkSession(Session):
         with closing(self.shared_transaction.driver.cursor()) as cursor:
             driver = cursor.connection  # the real one, also in a sandbox
         if isinstance(driver, sqlite3.Connection):
-            self.guard.guard_sqlite(driver, lambda _: self._note_statement_of_sqlite(driver))
+            self.guard.guard_sqlite(driver, partial(self._note_statement_of_sqlite, driver))
         else:
-            self.guard.guard_psycopg(driver, self._run_statement_of_psycopg)
+            begin = partial(self._begin_block_of_psycopg, driver.transaction)
+            self.guard.guard_psycopg(driver, self._run_statement_of_psycopg, begin)
 
-    def _note_statement_of_sqlite(self, driver: sqlite3.Connection) -> None:
+    def _begin_block_of_psycopg(self, begin: Any, *arguments: Any, **options: Any) -> object:
+        return self.use.writes.following_block(begin(*arguments, **options))
+
+    def _note_statement_of_sqlite(self, driver: sqlite3.Connection, sql: str) -> None:
         if self._cursor_of_sqlalchemy is None and not self.delayed.is_writing:
+            self.use.writes.note_statement_of_driver(sql)
             self.use.writes.begin_sqlite_statement(driver)
 
     def _run_statement_of_psycopg(self, sql: str, cursor: Any, execute: Callable[[], None]) -> None:
@@ -209,6 +207,7 @@ class UnitOfWorkSession(Session):
         else:
             self.guard.check_sql(sql)
             self._run_text(sql, execute, cursor)
+            self.use.writes.note_statement_of_driver(sql, cursor.rowcount)
 
     def add(self, instance: object, *arguments: Any, **options: Any) -> None:
         if not self.delayed.is_writing:
@@ -287,7 +286,9 @@ class UnitOfWorkSession(Session):
             execute = partial(self._execute_as_sqlalchemy, execute, context.cursor)
         control_statements.refuse_session_wide_setting(sql)
         self.use.writes.end_statement()
-        savepoint = _SAVEPOINT_PATTERN.match(sql)
+        savepoint = control_statements.SAVEPOINT_PATTERN.match(sql)
+        if savepoint:
+            self.guard.check_end_of_savepoint(savepoint["name"])
         if savepoint and savepoint["rollback"]:
             execute()
             self.use.writes.note_rollback(savepoint["name"].lower())

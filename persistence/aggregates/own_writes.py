@@ -2,24 +2,29 @@
 
 import re
 import sqlite3
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any, LiteralString
 from weakref import WeakKeyDictionary
 
 import psycopg
 from psycopg.rows import scalar_row
 
+from persistence.engine.control_statements import SAVEPOINT_PATTERN
+
 _WRITE_STATUSES = ("INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE")
 _PLAIN_WRITE_PATTERN = re.compile(r"\s*(insert|update|delete|merge)\b[^;]*;?\s*")
+_COPY_IN_PATTERN = re.compile(r"\s*COPY\b.*\bFROM\s+STDIN\b", re.IGNORECASE | re.DOTALL)
 _WORD_PATTERN = re.compile(r"\w+")
 _WORDS_OF_WRITES = ("insert", "set", "delete", "do")
 
-# PostgreSQL also counts rows that were rolled back. So a function that catches errors is left out:
-# it may have tried an insert only to learn that the row exists.
+# PostgreSQL also counts rows that were rolled back. So a function that catches a violation of a
+# constraint is left out: it may have tried an insert only to learn that the row exists.
 _SELECT_WRITING_FUNCTIONS = r"""
     SELECT array_agg(lower(proname))
     FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language AS language ON language.oid = prolang
-    WHERE provolatile = 'v' AND lanname NOT IN ('c', 'internal') AND prosrc !~* 'exception\s+when'
+    WHERE provolatile = 'v' AND lanname NOT IN ('c', 'internal')
+        AND prosrc !~* '\mwhen\s[\w\s]*(_violation|''23\d{3})'
 """
 _COUNT_CHANGED_ROWS = """
     SELECT sum(pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid)
@@ -76,6 +81,31 @@ class OwnWrites:
         if self._sqlite and self._sqlite.total_changes > self._sqlite_change_count:
             self.note_change()
         self._sqlite = None
+
+    def note_statement_of_driver(self, sql: str, row_count: int = 0) -> None:
+        """Follow a savepoint or a COPY that has not passed SQLAlchemy."""
+        savepoint = SAVEPOINT_PATTERN.match(sql)
+        if savepoint and not savepoint["release"]:
+            self.end_statement()
+            note = self.note_rollback if savepoint["rollback"] else self.note_savepoint
+            note(savepoint["name"].lower())
+        elif row_count and _COPY_IN_PATTERN.match(sql):
+            self.note_change()
+
+    @contextmanager
+    def following_block(
+        self, block: AbstractContextManager[psycopg.Transaction]
+    ) -> Iterator[psycopg.Transaction]:
+        """Enter a `transaction()` of psycopg, and forget its writes if it is rolled back."""
+        had_changed_rows = self._has_changed_rows
+        is_kept = False
+        try:
+            with block as savepoint:
+                yield savepoint
+                is_kept = not savepoint.force_rollback
+        finally:
+            if not is_kept:
+                self._has_changed_rows = had_changed_rows
 
     def note_change(self) -> None:
         self._has_changed_rows = True

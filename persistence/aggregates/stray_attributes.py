@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from difflib import get_close_matches
 from functools import cache
+from itertools import chain
 from typing import Any, get_args
 
 import sqlalchemy as sa
@@ -14,23 +15,31 @@ from domain.introspection.annotations import (
     parse_field_annotations,
     qualified_class_name,
 )
-from domain.introspection.assignments import Assignments, find_assignments
-from persistence.aggregates.hooks import find_building_hooks
-from persistence.aggregates.mapping_checks import mapped_columns
+from persistence.aggregates.built_attributes import built_names, watch_building
+from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.columns import ValueObject
 
-_SIMILARITY_OF_TYPO = 0.85
+
+@cache
+def watch_dto_and_parts(dto_class: type) -> None:
+    """Begin to learn which further attributes these classes give their objects."""
+    for mapper in walk_mappers(sa.inspect(dto_class), set()):
+        mapped: Any = mapper.class_
+        watch_building(mapped)
+        for cls in chain.from_iterable(_dataclasses_by_field(mapped).values()):
+            watch_building(cls)
 
 
-def describe_stray_attribute(mapped: Any) -> str | None:
-    """Examine a DTO or a child object, and the value objects in it."""
+def describe_stray_attribute(mapped: Any, dto_class: type) -> str | None:
+    """Examine a DTO or one of its child objects, and the value objects in it."""
     cls: Any = type(mapped)
     attributes = vars(mapped)
-    if not _declared_names(cls).issuperset(attributes) and (problem := _examine(mapped)):
+    has_others = not _declared_names(cls).issuperset(attributes)
+    if has_others and (problem := _examine(mapped, dto_class)):
         return problem
     for name in _fields_with_mutable_dataclasses(cls):
         for part in _dataclasses_in(attributes.get(name)):
-            if problem := _examine(part):
+            if problem := _examine(part, dto_class):
                 return problem
     return None
 
@@ -49,44 +58,32 @@ def refuse_fields_beside_dto(aggregate: object, dto: Any) -> None:
             )
 
 
-def _examine(instance: object) -> str | None:
+def _examine(instance: object, dto_class: type) -> str | None:
     cls: Any = type(instance)
     for name in _unknown_names(instance):
+        if name in built_names(dto_class) - _declared_names(dto_class):  # It prepares its parts.
+            continue
         meant = get_close_matches(name, _field_names(cls), n=1)
-        is_typo = get_close_matches(name, meant, cutoff=_SIMILARITY_OF_TYPO)
-        if is_typo or not _own_assignments(cls).has_computed_names:
-            question = f" Did you mean `{meant[0]}`?" if meant else ""
-            return (
-                f"{qualified_class_name(cls)} has no field `{name}`, so its value would not be"
-                f" stored.{question} To store it, add a field. If it is temporary, begin its name"
-                " with `_`."
-            )
+        question = f" Did you mean `{meant[0]}`?" if meant else ""
+        return (
+            f"{qualified_class_name(cls)} has no field `{name}`, so its value would not be"
+            f" stored.{question} To store it, add a field. If it is temporary, begin its name"
+            " with `_`."
+        )
     return None
 
 
 def _unknown_names(instance: object) -> list[str]:
     cls: Any = type(instance)
-    known = _declared_names(cls) | _own_assignments(cls).names
-    names = getattr(instance, "__dict__", ())
-    return [name for name in names if name not in known and not name.startswith("_")]
+    declared = _declared_names(cls)
+    others = [name for name in getattr(instance, "__dict__", ()) if name not in declared]
+    return [name for name in others if not name.startswith("_") and name not in built_names(cls)]
 
 
 @cache
 def _declared_names(cls: Any) -> frozenset[str]:
     annotated = [name for base in cls.__mro__ for name in get_annotations(base)]
     return frozenset([*dir(cls), *annotated, "_sa_instance_state"])
-
-
-@cache
-def _own_assignments(cls: Any) -> Assignments:
-    """Return what a class assigns while an object is built or loaded.
-
-    Watching that would not do: a load calls no constructor, so the answer would depend on whether
-    this process has built an object before.
-    """
-    mapper: Any = sa.inspect(cls, raiseerr=False)
-    hooks = [] if mapper is None else find_building_hooks(mapper)
-    return find_assignments(cls, ("__new__", "__init__", "__post_init__", "__setattr__"), hooks)
 
 
 def _field_names(cls: Any) -> list[str]:
@@ -97,23 +94,34 @@ def _field_names(cls: Any) -> list[str]:
 
 @cache
 def _fields_with_mutable_dataclasses(cls: Any) -> list[str]:
-    mapper = sa.inspect(cls)
-    value_objects = [
+    return [
         name
+        for name, classes in _dataclasses_by_field(cls).items()
+        if not all(each.__dataclass_params__.frozen for each in classes)
+    ]
+
+
+def _dataclasses_by_field(cls: Any) -> dict[str, list[Any]]:
+    """Return the classes in the value objects and composites of a mapped class."""
+    mapper = sa.inspect(cls)
+    value_objects = {
+        name: list(_dataclasses_of(parse_annotation(column.type.kind).type))
         for name, column in mapped_columns(mapper)
         if isinstance(column.type, ValueObject)
-        and _has_mutable_dataclass(parse_annotation(column.type.kind).type)
-    ]
-    return [*value_objects, *mapper.composites.keys()]
+    }
+    composites = (each for each in mapper.composites if is_dataclass(each.composite_class))
+    return value_objects | {each.key: [each.composite_class] for each in composites}
 
 
-def _has_mutable_dataclass(kind: Any) -> bool:
-    if not is_dataclass(kind):
-        return any(_has_mutable_dataclass(parse_annotation(each).type) for each in get_args(kind))
-    cls: Any = kind
-    parts = parse_field_annotations(cls)
-    stored = [parts[field.name].type for field in fields(cls) if field.init]
-    return not cls.__dataclass_params__.frozen or any(map(_has_mutable_dataclass, stored))
+def _dataclasses_of(kind: Any) -> Iterator[Any]:
+    inner = [parse_annotation(each).type for each in get_args(kind)]
+    if is_dataclass(kind):
+        cls: Any = kind
+        yield cls
+        parts = parse_field_annotations(cls)
+        inner = [parts[field.name].type for field in fields(cls) if field.init]
+    for each in inner:
+        yield from _dataclasses_of(each)
 
 
 def _dataclasses_in(value: Any) -> Iterator[object]:

@@ -28,6 +28,7 @@ from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_c
 from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
+from persistence.aggregates.stray_attributes import watch_dto_and_parts
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.proof.proof import Proof
@@ -163,6 +164,7 @@ class Segment:
         check_field_types(dto_class)
         enable_conversions(dto_class)  # first, so that the checks see the stored values
         enable_value_checks_before_write(dto_class)
+        watch_dto_and_parts(dto_class)
         removed_versions = None
         if removable:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
@@ -319,7 +321,8 @@ class Segment:
             with self.session.begin_nested() as savepoint:
                 self.session.begin_command(writes_rows_singly=self.savepoints is Savepoints.FULL)
                 try:
-                    yield
+                    with self.session.guard.protecting_savepoint():
+                        yield
                     if self._is_discarded:
                         raise _Discarded
                     self._write_command()

@@ -35,14 +35,16 @@ class CommitGuard:
         self._transaction = transaction
         self._is_flushing = is_flushing
         self._error: RuntimeError | None = None
+        self._protected_savepoint: Any = None
+        self._has_lost_savepoint = False
 
     def raise_if_refused(self) -> None:
         """Raise the error again: code that has caught it may have dropped or repeated writes."""
         error, self._error = self._error, None
         if error is None:
             return
-        if self._transaction.was_ended:
-            # The driver has refused. SQLAlchemy does not know that its transaction is still open.
+        if self._transaction.was_ended or self._has_lost_savepoint:
+            # SQLAlchemy does not know that its transaction or its savepoint is still open.
             self._transaction.connection.invalidate()
             raise StatementRefused(_COMMIT_MESSAGE) from None
         raise error from None
@@ -50,6 +52,22 @@ class CommitGuard:
     def check_sql(self, sql: str) -> None:
         statements = control_statements.split_statements(sql)
         if any(map(control_statements.begins_or_ends_transaction, statements)):
+            self._refuse()
+
+    @contextmanager
+    def protecting_savepoint(self) -> Iterator[None]:
+        """Keep the current savepoint, which undoes a command, from being ended in a block."""
+        if not self._transaction.is_watched:  # An application service has its own guards.
+            self._protected_savepoint = self._transaction.connection.get_nested_transaction()
+        try:
+            yield
+        finally:
+            self._protected_savepoint = None
+
+    def check_end_of_savepoint(self, name: str) -> None:
+        protected = self._protected_savepoint
+        if protected and name == protected._savepoint and not self._is_flushing():
+            self._has_lost_savepoint = True
             self._refuse()
 
     def guard_methods(self) -> None:
@@ -61,10 +79,15 @@ class CommitGuard:
         guards = {"commit": self._refuse, "rollback": roll_back}
         transaction.add_guard(replacing_attributes(transaction.driver, guards))
 
-    def guard_psycopg(self, driver: psycopg.Connection[Any], run: StatementRunner) -> None:
-        """Pass the statements of the driver's further cursors to `run`, which checks them."""
-        create_cursor = partial(_WatchedCursor, run=run)
-        self._transaction.add_guard(replacing_attributes(driver, {"cursor_factory": create_cursor}))
+    def guard_psycopg(
+        self, driver: psycopg.Connection[Any], run: StatementRunner, begin: Callable[..., object]
+    ) -> None:
+        """Pass the statements of the driver's further cursors to `run`, which checks them.
+
+        `begin` takes the place of the driver's `transaction`.
+        """
+        guards = {"cursor_factory": partial(_WatchedCursor, run=run), "transaction": begin}
+        self._transaction.add_guard(replacing_attributes(driver, guards))
 
     def guard_sqlite(self, driver: sqlite3.Connection, notice: Callable[[str], None]) -> None:
         """Guard the driver's statements, `with` and `executescript`. `notice` gets all SQL."""
@@ -97,6 +120,12 @@ class _WatchedCursor(psycopg.Cursor[Any]):
 
     def executemany(self, query: Any, *arguments: Any, **options: Any) -> None:
         self._pass_on(super().executemany, query, *arguments, **options)
+
+    @contextmanager
+    def copy(self, statement: Any, *arguments: Any, **options: Any) -> Iterator[psycopg.Copy]:
+        with super().copy(statement, *arguments, **options) as copy:
+            yield copy
+        self._pass_on(lambda _: None, statement)  # Only now has the cursor counted its rows.
 
     def _pass_on(self, method: Any, query: Any, *arguments: Any, **options: Any) -> None:
         sql = query.as_string(self) if isinstance(query, psycopg.sql.Composable) else query

@@ -9,6 +9,11 @@ _BEGIN_OR_END_PATTERN = re.compile(
     r"\s*(BEGIN|COMMIT|END|ABORT|(START|PREPARE)\s+TRANSACTION|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b",
     re.IGNORECASE,
 )
+SAVEPOINT_PATTERN = re.compile(
+    r"\s*(SAVEPOINT|((?P<release>RELEASE)|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO)(\s+SAVEPOINT)?)"
+    r'\s+"?(?P<name>\w+)',
+    re.IGNORECASE,
+)
 _COMMENT_OR_QUOTE_PATTERN = re.compile(
     r"""
     --[^\n]* | /\*.*?\*/

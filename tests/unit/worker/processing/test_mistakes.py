@@ -4,8 +4,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 
+import psycopg
 import pytest
-from sqlalchemy import Column, Integer, MetaData, Table, event, func, select, text
+from sqlalchemy import Column, Integer, MetaData, Table, event, func, inspect, select, text
 from sqlalchemy.orm import Session, reconstructor, registry, validates
 
 from domain import AggregateRoot
@@ -13,6 +14,7 @@ from persistence import ValueObject
 from persistence.aggregates.stray_attributes import (
     describe_stray_attribute,
     refuse_fields_beside_dto,
+    watch_dto_and_parts,
 )
 from tests.support.databases import on_both, sqlite_by_default
 from tests.support.own_sql import Refused
@@ -177,21 +179,58 @@ class Dynamic:
             setattr(self, f"in_{currency}", 0)
 
 
+STEPS = [add_events]
+
+
+@dataclass
+class Stepwise:
+    id: int
+    amount: int = 0
+
+    def __post_init__(self):
+        for step in STEPS:
+            step(self)
+
+
+@dataclass
+class LoadedStepwise:
+    id: int
+    amount: int = 0
+
+    @reconstructor
+    def prepare(self):
+        STEPS[0](self)
+
+
+@dataclass
+class Numbering:
+    id: int
+    delivery: Delivery
+
+    def __post_init__(self):
+        for position, address in enumerate(self.delivery.addresses["home"]):
+            address.position = position
+
+
 BUILDING = [Computed, Reconstructed, Hooked, Validated, Inheriting, Handwritten]
 mappers = registry()
-for cls in (Customer, Dynamic, *BUILDING):
+for cls in (Customer, Dynamic, Stepwise, LoadedStepwise, Numbering, *BUILDING):
     column = Column("amount", Integer)
-    if cls is Customer:
+    if cls in (Customer, Numbering):
         column = Column("delivery", ValueObject(Delivery | None))
     key = Column("id", Integer, primary_key=True)
     mappers.map_imperatively(cls, Table(cls.__name__, MetaData(), key, column))
 event.listen(Hooked, "load", lambda target, _: add_events(target))
 
 
+def describe(dto):
+    return describe_stray_attribute(dto, type(dto))
+
+
 def test_an_attribute_of_a_value_object_is_found():
     address = Address()
     address.stret = "High Street"
-    problem = describe_stray_attribute(Customer(1, Delivery({"home": [None, address]})))
+    problem = describe(Customer(1, Delivery({"home": [None, address]})))
     assert "Address has no field `stret`" in problem
     assert "Did you mean `street`?" in problem
 
@@ -199,23 +238,40 @@ def test_an_attribute_of_a_value_object_is_found():
 def test_what_a_class_declares_or_hides_is_left_alone():
     customer = Customer(1)
     customer.limit = customer.unstored = customer._memo = len(customer.label)
-    assert describe_stray_attribute(customer) is None
+    assert describe(customer) is None
 
 
 @pytest.mark.parametrize("cls", BUILDING)
 def test_only_what_a_class_sets_while_it_is_built_or_loaded_is_left_alone(cls):
     instance = cls(1)
     instance.events = ["ordered"]
-    assert describe_stray_attribute(instance) is None
+    assert describe(instance) is None
     instance.visitor = "Ann"
-    assert "no field `visitor`" in describe_stray_attribute(instance)
+    assert "no field `visitor`" in describe(instance)
 
 
-def test_a_class_that_computes_names_is_refused_only_a_near_miss():
-    instance = Dynamic(1)
-    assert describe_stray_attribute(instance) is None
-    instance.amont = 2
-    assert "no field `amont`" in describe_stray_attribute(instance)
+@pytest.mark.parametrize("cls", [Dynamic, Stepwise])
+def test_a_constructor_may_set_attributes_in_any_way(cls):
+    watch_dto_and_parts(cls)
+    instance = cls(1)
+    assert describe(instance) is None
+    instance.visitor = "Ann"
+    assert "no field `visitor`" in describe(instance)
+
+
+def test_a_load_may_set_attributes_in_any_way(sqlite):
+    watch_dto_and_parts(LoadedStepwise)
+    table = inspect(LoadedStepwise).local_table
+    table.create(sqlite.engine)
+    sqlite.write(table.insert().values(id=1))
+    with Session(sqlite.engine) as session:
+        loaded = session.get(LoadedStepwise, 1)
+    assert loaded.events == []
+    assert describe(loaded) is None
+
+
+def test_a_dto_may_prepare_its_parts():
+    assert describe(Numbering(1, Delivery({"home": [Address()]}))) is None
 
 
 def test_a_field_that_is_assigned_to_the_aggregate_is_refused():
@@ -267,6 +323,9 @@ NO_WRITES = {
     "a refused object": [in_savepoint(add(Receipt, id=3, amount=-1))],
     "a flushed aggregate": [flush()],
     "the driver": [by_cursor("DELETE FROM receipts WHERE id = 9"), flush()],
+    "an undone savepoint of the driver": [
+        by_cursor(sql) for sql in ("SAVEPOINT a", "DELETE FROM receipts", "ROLLBACK TO a")
+    ],
 }
 
 
@@ -285,8 +344,27 @@ TRY_INSERT = (
 FUNCTIONS = (
     function("book(n integer)", "UPDATE receipts SET amount = 0 WHERE id = n; RETURN n", ""),
     function("try_insert()", TRY_INSERT, ""),
+    function("careful()", "RETURN book(1); EXCEPTION WHEN OTHERS THEN RAISE", ""),
 )
 DELETE_IN_CTE = "WITH gone AS (DELETE FROM receipts WHERE id = {} RETURNING id) SELECT * FROM gone"
+
+
+def copying(sql, text):
+    def copy(connection):
+        with connection.connection.cursor().copy(sql) as stream:
+            return stream.write(text) if text else list(stream)
+
+    return with_connection(copy)
+
+
+def in_block_of_driver(*statements, **options):
+    def run_block(connection):
+        driver = connection.connection.driver_connection
+        with suppress(psycopg.DataError), driver.transaction(**options):
+            for sql in statements:
+                driver.execute(sql)
+
+    return with_connection(run_block)
 
 
 @pytest.mark.parametrize(
@@ -302,6 +380,12 @@ DELETE_IN_CTE = "WITH gone AS (DELETE FROM receipts WHERE id = {} RETURNING id) 
         (execute(text("TRUNCATE ledger")), True),
         (execute(text("SELECT id FROM receipts FOR UPDATE")), False),
         (execute(select(func.try_insert())), False),
+        (execute(select(func.careful())), True),
+        (copying("COPY ledger (id) FROM STDIN", "1\n"), True),
+        (copying("COPY receipts TO STDOUT", None), False),
+        (in_block_of_driver("DELETE FROM receipts"), True),
+        (in_block_of_driver("DELETE FROM receipts", "SELECT 1 / 0"), False),
+        (in_block_of_driver("DELETE FROM receipts", force_rollback=True), False),
     ],
 )
 def test_a_write_inside_a_query_counts_if_it_has_changed_a_row(postgresql, step, is_write):
@@ -345,7 +429,25 @@ def roll_back_other_session(connection):
     session.rollback()
 
 
+def commit_controlling_session(connection):
+    session = Session(bind=connection, join_transaction_mode="control_fully")
+    session.execute(select(1))
+    session.commit()
+
+
+def end_savepoint(method):
+    def end(connection):
+        transaction = connection.get_nested_transaction() or connection.get_transaction()
+        getattr(transaction, method)()
+
+    return with_connection(end)
+
+
 ENDS = {
+    "a session in control": with_connection(commit_controlling_session),
+    "the session's transaction": lambda scope: scope.unit.session.get_transaction().commit(),
+    "its savepoint": end_savepoint("commit"),
+    "the rollback of its savepoint": end_savepoint("rollback"),
     "commit": with_connection(lambda connection: connection.commit()),
     "rollback": with_connection(lambda connection: connection.rollback()),
     "close": with_connection(lambda connection: connection.close()),
