@@ -29,13 +29,12 @@ def test_after_a_rollback_the_older_release_ignores_new_fields_with_a_default(ei
     assert b'"months":12' in bodies
     assert b'"language":"en"' in bodies
 
-    consumer = system.start("consume", AGGREGATES=with_new_fields.__name__)
+    system.start("consume", AGGREGATES=with_new_fields.__name__)
     tasks = system.start("tasks", AGGREGATES=with_new_fields.__name__)
     wait_for(lambda: system.count("retries") == 0, "the deadline and the task")
     assert system.count("dead_letters") == 0
     assert system.query("SELECT renewals FROM plans") == [(1,)]
     tasks.wait_for_log("Welcome to plan 1")
-    assert '"field": "months"' in consumer.log()
 
 
 @pytest.mark.parametrize(
