@@ -5,29 +5,50 @@ import inspect
 import sys
 from collections.abc import Iterable, Iterator
 from functools import cached_property, partial
+from itertools import pairwise
 from types import CodeType, FunctionType, ModuleType
+from typing import NamedTuple
 
-# With these, code can assign an attribute whose name is a text.
+# Code that uses one of these names can assign an attribute whose name is a text.
 _DYNAMIC_NAMES = frozenset({"setattr", "__setattr__", "vars", "__dict__"})
 _SKIPPED_PACKAGES = frozenset({*sys.stdlib_module_names, "sqlalchemy", "persistence"})
 
 
-def find_assigned_names(
+class Assignments(NamedTuple):
+    """What some code assigns.
+
+    Attributes:
+        names: The names of all attributes.
+        names_on_others: The names that it assigns to another object than `self`.
+        texts: The texts of which it may make a name, as for `setattr`.
+    """
+
+    names: set[str]
+    names_on_others: set[str]
+    texts: set[str]
+
+    def includes(self, name: str) -> bool:
+        """Tell whether the code may assign a name, also one such as `f"old_{field}"`."""
+        prefixes = tuple(text for text in self.texts if text.endswith("_"))
+        suffixes = tuple(text for text in self.texts if text.startswith("_"))
+        is_computed = name.startswith(prefixes) or name.endswith(suffixes)
+        return name in self.names or name in self.texts or is_computed
+
+
+def find_assignments(
     cls: type, method_names: Iterable[str], functions: Iterable[object]
-) -> frozenset[str]:
+) -> Assignments:
     """Examine methods of a class, further functions, and all functions that these name."""
-    names: set[str] = set()
+    found = Assignments(set(), set(), set())
     pending = [*_attributes_of(cls.__mro__, method_names), *functions]
     seen: set[FunctionType] = set()
     while pending:
         for function in set(_functions_in(pending.pop())) - seen:
             seen.add(function)
             for code in _with_inner_code(function.__code__):
-                names.update(_stored_names(code))
-                if not _DYNAMIC_NAMES.isdisjoint(code.co_names):
-                    names.update(each for each in code.co_consts if isinstance(each, str))
+                _add_assignments(found, code)
                 pending += _named_objects(cls, function, code.co_names)
-    return frozenset(names)
+    return found
 
 
 def _functions_in(value: object) -> Iterator[FunctionType]:
@@ -55,8 +76,17 @@ def _with_inner_code(code: CodeType) -> Iterator[CodeType]:
             yield from _with_inner_code(constant)
 
 
-def _stored_names(code: CodeType) -> list[str]:
-    return [each.argval for each in dis.get_instructions(code) if each.opname == "STORE_ATTR"]
+def _add_assignments(found: Assignments, code: CodeType) -> None:
+    for load, store in pairwise(dis.get_instructions(code)):
+        if store.opname != "STORE_ATTR":
+            continue
+        found.names.add(store.argval)
+        # Since Python 3.13, one instruction may load the value and the object.
+        owner = load.argval[-1] if isinstance(load.argval, tuple) else load.argval
+        if owner != "self":
+            found.names_on_others.add(store.argval)
+    if not _DYNAMIC_NAMES.isdisjoint(code.co_names):
+        found.texts.update(each for each in code.co_consts if isinstance(each, str))
 
 
 def _named_objects(cls: type, function: FunctionType, names: tuple[str, ...]) -> list[object]:

@@ -194,6 +194,7 @@ class UnitOfWorkSession(Session):
             self.guard.guard_psycopg(driver, self._run_statement_of_psycopg, begin)
 
     def _begin_block_of_psycopg(self, begin: Any, *arguments: Any, **options: Any) -> object:
+        self.delayed.before_savepoint()
         return self.use.writes.following_block(begin(*arguments, **options))
 
     def _note_statement_of_sqlite(self, driver: sqlite3.Connection, sql: str) -> None:

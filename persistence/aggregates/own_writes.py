@@ -18,13 +18,14 @@ _COPY_IN_PATTERN = re.compile(r"\s*COPY\b.*\bFROM\s+STDIN\b", re.IGNORECASE | re
 _WORD_PATTERN = re.compile(r"\w+")
 _WORDS_OF_WRITES = ("insert", "set", "delete", "do")
 
-# PostgreSQL also counts rows that were rolled back. So a function that catches a violation of a
+# PostgreSQL also counts rows that were rolled back. So a function that swallows a violation of a
 # constraint is left out: it may have tried an insert only to learn that the row exists.
 _SELECT_WRITING_FUNCTIONS = r"""
     SELECT array_agg(lower(proname))
     FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language AS language ON language.oid = prolang
     WHERE provolatile = 'v' AND lanname NOT IN ('c', 'internal')
         AND prosrc !~* '\mwhen\s[\w\s]*(_violation|''23\d{3})'
+        AND prosrc !~* '\mwhen\s+others\M(?!.*\mraise\s*(;|exception))'
 """
 _COUNT_CHANGED_ROWS = """
     SELECT sum(pg_stat_get_xact_tuples_inserted(oid) + pg_stat_get_xact_tuples_updated(oid)
@@ -65,9 +66,9 @@ class OwnWrites:
         if self._has_changed_rows or not _may_hide_write(sql, cursor.connection):
             self.run(execute, cursor)
             return
-        earlier_count = _ask(cursor.connection, _COUNT_CHANGED_ROWS)
+        earlier_count = _select_value(cursor.connection, _COUNT_CHANGED_ROWS)
         self.run(execute, cursor)
-        if _ask(cursor.connection, _COUNT_CHANGED_ROWS) != earlier_count:
+        if _select_value(cursor.connection, _COUNT_CHANGED_ROWS) != earlier_count:
             self.note_change()
 
     def begin_sqlite_statement(self, connection: sqlite3.Connection) -> None:
@@ -84,13 +85,18 @@ class OwnWrites:
 
     def note_statement_of_driver(self, sql: str, row_count: int = 0) -> None:
         """Follow a savepoint or a COPY that has not passed SQLAlchemy."""
-        savepoint = SAVEPOINT_PATTERN.match(sql)
-        if savepoint and not savepoint["release"]:
-            self.end_statement()
-            note = self.note_rollback if savepoint["rollback"] else self.note_savepoint
-            note(savepoint["name"].lower())
-        elif row_count and _COPY_IN_PATTERN.match(sql):
+        if row_count and _COPY_IN_PATTERN.match(sql):
             self.note_change()
+        savepoint = SAVEPOINT_PATTERN.match(sql)
+        has_further_statement = ";" in sql.rstrip("; \n")
+        if not savepoint or savepoint["release"] or has_further_statement:
+            return
+        self.end_statement()
+        name = savepoint["name"].lower()
+        if not savepoint["rollback"]:
+            self.note_savepoint(name)
+        elif name in self._before_savepoint:
+            self.note_rollback(name)
 
     @contextmanager
     def following_block(
@@ -123,11 +129,11 @@ def _may_hide_write(sql: str, connection: Any) -> bool:
     if isinstance(connection, sqlite3.Connection) or _PLAIN_WRITE_PATTERN.fullmatch(sql):
         return False
     if connection not in _writing_words:
-        functions = _ask(connection, _SELECT_WRITING_FUNCTIONS) or ()
+        functions = _select_value(connection, _SELECT_WRITING_FUNCTIONS) or ()
         _writing_words[connection] = {*functions, *_WORDS_OF_WRITES}
     return not _writing_words[connection].isdisjoint(_WORD_PATTERN.findall(sql))
 
 
-def _ask(connection: psycopg.Connection[Any], query: LiteralString) -> Any:
+def _select_value(connection: psycopg.Connection[Any], query: LiteralString) -> Any:
     with psycopg.Cursor(connection, row_factory=scalar_row) as cursor:
         return cursor.execute(query).fetchone()

@@ -15,7 +15,11 @@ from domain.introspection.annotations import (
     parse_field_annotations,
     qualified_class_name,
 )
-from persistence.aggregates.built_attributes import built_names, watch_building
+from persistence.aggregates.built_attributes import (
+    sets_attribute,
+    sets_attribute_of_parts,
+    watch_building,
+)
 from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.columns import ValueObject
 
@@ -61,7 +65,7 @@ def refuse_fields_beside_dto(aggregate: object, dto: Any) -> None:
 def _examine(instance: object, dto_class: type) -> str | None:
     cls: Any = type(instance)
     for name in _unknown_names(instance):
-        if name in built_names(dto_class) - _declared_names(dto_class):  # It prepares its parts.
+        if sets_attribute_of_parts(dto_class, name):
             continue
         meant = get_close_matches(name, _field_names(cls), n=1)
         question = f" Did you mean `{meant[0]}`?" if meant else ""
@@ -77,7 +81,7 @@ def _unknown_names(instance: object) -> list[str]:
     cls: Any = type(instance)
     declared = _declared_names(cls)
     others = [name for name in getattr(instance, "__dict__", ()) if name not in declared]
-    return [name for name in others if not name.startswith("_") and name not in built_names(cls)]
+    return [name for name in others if not name.startswith("_") and not sets_attribute(cls, name)]
 
 
 @cache

@@ -20,6 +20,10 @@ from persistence.columns.custom_types import is_custom
 # 19.99 * 100 is 1998.9999999999998, and PostgreSQL rightly stores 1999.
 _MAX_FLOAT_ERROR_ULPS = 4
 _MAX_FLOAT_ERROR = 1e-6  # A small difference keeps the error of its large terms.
+_ZONE_REMEDY = (
+    "let it convert the time to the zone in which the column holds its times, and return it"
+    " without a zone"
+)
 
 
 def custom_value_check(
@@ -113,18 +117,12 @@ def _find_offset(value: object) -> str | None:
     moment = _parse_time(value)
     if not isinstance(moment, datetime | time) or not moment.utcoffset():
         return None
-    return (
-        "a time with an offset, which the column would drop: let it convert the time, and return"
-        " it without a zone"
-    )
+    return f"a time with an offset, which the column would drop: {_ZONE_REMEDY}"
 
 
 def _find_zone(value: object) -> str | None:
     if isinstance(value, datetime) and value.utcoffset() == timedelta():
-        return (
-            "a time in UTC, which the column would take in the zone of the database: let it return"
-            " the time without a zone"
-        )
+        return f"a time in UTC, which would be moved to the zone of the session: {_ZONE_REMEDY}"
     return _find_offset(value)
 
 

@@ -1,6 +1,6 @@
 """Reads PostgreSQL's times in UTC, also in a session with another time zone."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 import psycopg
 import sqlalchemy as sa
@@ -8,13 +8,16 @@ from psycopg.abc import Buffer
 from psycopg.adapt import Loader
 
 _CALENDAR_CYCLE_YEARS = 400
-_ZERO = timedelta()
+_NAMES_OF_UTC = ("UTC", "UCT", "GMT", "Universal", "Zulu")
 
 
 def has_local_zone(connection: sa.Connection) -> bool:
-    """Tell whether the time zone of a session is ever another than UTC."""
+    """Tell whether a session has another time zone than UTC."""
     driver = connection.connection.driver_connection
-    return isinstance(driver, psycopg.Connection) and driver.info.timezone.utcoffset(None) != _ZERO
+    if not isinstance(driver, psycopg.Connection):
+        return False
+    name = driver.info.parameter_status("TimeZone") or "UTC"
+    return name.removeprefix("Etc/") not in _NAMES_OF_UTC
 
 
 class UtcLoader(Loader):

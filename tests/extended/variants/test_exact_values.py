@@ -382,7 +382,8 @@ def test_an_own_type_may_pass_on_the_error_of_a_float(store_by_own_type):
 
 
 @pytest.mark.parametrize("way", ["orm", "insert"])
-def test_a_time_in_utc_is_not_moved_to_the_zone_of_the_session(postgresql, way):
+@pytest.mark.parametrize("zone", ["Europe/London", "UTC-2"])
+def test_a_time_in_utc_is_not_moved_to_the_zone_of_the_session(postgresql, way, zone):
     column = sa.Column("value", own_type(sa.DateTime))
     table = sa.Table("visits", sa.MetaData(), sa.Column("id", sa.Integer, primary_key=True), column)
     table.create(postgresql.engine)
@@ -391,7 +392,7 @@ def test_a_time_in_utc_is_not_moved_to_the_zone_of_the_session(postgresql, way):
     enable_value_checks_before_write(visit)
 
     def store(unit):
-        unit.session.execute(sa.text("SET LOCAL TimeZone = 'Europe/London'"))
+        unit.session.execute(sa.text(f"SET LOCAL TimeZone = '{zone}'"))
         if way == "orm":
             unit.session.add(visit(1, NOON))
         else:

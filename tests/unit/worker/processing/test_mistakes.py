@@ -210,11 +210,23 @@ class Numbering:
     def __post_init__(self):
         for position, address in enumerate(self.delivery.addresses["home"]):
             address.position = position
+            address.id = self.id
+        self.total = 0
+
+
+@dataclass
+class Constructed:
+    id: int
+    amount: int = 0
+
+    def __init__(self, id):
+        self.id = id
+        STEPS[0](self)
 
 
 BUILDING = [Computed, Reconstructed, Hooked, Validated, Inheriting, Handwritten]
 mappers = registry()
-for cls in (Customer, Dynamic, Stepwise, LoadedStepwise, Numbering, *BUILDING):
+for cls in (Customer, Dynamic, Stepwise, LoadedStepwise, Numbering, Constructed, *BUILDING):
     column = Column("amount", Integer)
     if cls in (Customer, Numbering):
         column = Column("delivery", ValueObject(Delivery | None))
@@ -250,7 +262,7 @@ def test_only_what_a_class_sets_while_it_is_built_or_loaded_is_left_alone(cls):
     assert "no field `visitor`" in describe(instance)
 
 
-@pytest.mark.parametrize("cls", [Dynamic, Stepwise])
+@pytest.mark.parametrize("cls", [Dynamic, Stepwise, Constructed])
 def test_a_constructor_may_set_attributes_in_any_way(cls):
     watch_dto_and_parts(cls)
     instance = cls(1)
@@ -271,7 +283,17 @@ def test_a_load_may_set_attributes_in_any_way(sqlite):
 
 
 def test_a_dto_may_prepare_its_parts():
-    assert describe(Numbering(1, Delivery({"home": [Address()]}))) is None
+    address = Address()
+    dto = Numbering(1, Delivery({"home": [address]}))
+    assert describe(dto) is None
+    address.total = 5
+    assert "Address has no field `total`" in describe(dto)
+
+
+def test_a_computed_name_is_allowed_before_any_object_has_had_it():
+    instance = Dynamic(1)
+    instance.in_chf = 0
+    assert describe(instance) is None
 
 
 def test_a_field_that_is_assigned_to_the_aggregate_is_refused():
@@ -344,6 +366,7 @@ TRY_INSERT = (
 FUNCTIONS = (
     function("book(n integer)", "UPDATE receipts SET amount = 0 WHERE id = n; RETURN n", ""),
     function("try_insert()", TRY_INSERT, ""),
+    function("probe()", TRY_INSERT.replace("unique_violation", "OTHERS"), ""),
     function("careful()", "RETURN book(1); EXCEPTION WHEN OTHERS THEN RAISE", ""),
 )
 DELETE_IN_CTE = "WITH gone AS (DELETE FROM receipts WHERE id = {} RETURNING id) SELECT * FROM gone"
@@ -380,7 +403,10 @@ def in_block_of_driver(*statements, **options):
         (execute(text("TRUNCATE ledger")), True),
         (execute(text("SELECT id FROM receipts FOR UPDATE")), False),
         (execute(select(func.try_insert())), False),
+        (execute(select(func.probe())), False),
         (execute(select(func.careful())), True),
+        (in_block_of_driver("SAVEPOINT a", "ROLLBACK TO a; DELETE FROM receipts"), True),
+        (in_block_of_driver("DELETE FROM receipts; SAVEPOINT a", "ROLLBACK TO a"), True),
         (copying("COPY ledger (id) FROM STDIN", "1\n"), True),
         (copying("COPY receipts TO STDOUT", None), False),
         (in_block_of_driver("DELETE FROM receipts"), True),
@@ -391,6 +417,16 @@ def in_block_of_driver(*statements, **options):
 def test_a_write_inside_a_query_counts_if_it_has_changed_a_row(postgresql, step, is_write):
     result = run(postgresql, cart(), cart(step, unchanged()), schema=FUNCTIONS)
     assert (FAILED in result.outcomes) is is_write
+
+
+def test_a_block_of_the_driver_does_not_undo_an_earlier_row(postgresql):
+    def read_in_block(scope):
+        driver = scope.unit.session.connection().connection.driver_connection
+        scope.unit.insert(ledger, {"id": 1})
+        with driver.transaction(force_rollback=True):
+            scope.unit.session.execute(select(ledger.c.id))
+
+    assert run(postgresql, cart(read_in_block)).column("ledger.id") == [1]
 
 
 def test_a_result_need_not_be_read_to_its_end(database):
