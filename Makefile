@@ -10,11 +10,11 @@ ARGS ?=
 # The folders that `test` leaves to `test-extended`.
 EXTENDED = tests/chaos tests/extended tests/upgrades
 CORE = -m "not long" $(addprefix --ignore=,$(EXTENDED))
-# What another version of Python can change: annotations, coroutines and the checks of certificates.
+# What another version of Python can change: annotations, bytecode, coroutines and the checks of certificates.
 BY_PYTHON = tests/features tests/unit/domain tests/unit/schemas tests/unit/test_derived.py \
 	tests/unit/worker/definition tests/unit/worker/tasks tests/unit/worker/amqp/test_authorities.py \
 	tests/extended/operations/test_json_lines.py tests/extended/console/test_routes.py \
-	tests/extended/explore/test_explore.py
+	tests/extended/explore/test_explore.py tests/unit/worker/processing/test_mistakes.py
 # Where an older library differs most: migrations, schemas, settings, the ORM and both drivers.
 MIGRATIONS = tests/extended/migrations
 BY_LIBRARY = tests/unit/persistence/config tests/unit/persistence/schema/test_comparing.py \
