@@ -24,7 +24,7 @@ _SELECT_WRITING_FUNCTIONS = r"""
     SELECT array_agg(lower(proname))
     FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language AS language ON language.oid = prolang
     WHERE provolatile = 'v' AND lanname NOT IN ('c', 'internal')
-        AND prosrc !~* '\mwhen\s[\w\s]*(_violation|''23\d{3})'
+        AND prosrc !~* '\mwhen\s[\w\s]*(_violation|''23\d{3})(?![^;]*\mraise\s+exception)'
         AND prosrc !~* '\mwhen\s+others\M(?!.*\mraise\s*(;|exception))'
 """
 _COUNT_CHANGED_ROWS = """

@@ -367,6 +367,9 @@ FUNCTIONS = (
     function("book(n integer)", "UPDATE receipts SET amount = 0 WHERE id = n; RETURN n", ""),
     function("try_insert()", TRY_INSERT, ""),
     function("probe()", TRY_INSERT.replace("unique_violation", "OTHERS"), ""),
+    function(
+        "loud()", "RETURN book(1); EXCEPTION WHEN check_violation THEN RAISE EXCEPTION 'No'", ""
+    ),
     function("careful()", "RETURN book(1); EXCEPTION WHEN OTHERS THEN RAISE", ""),
 )
 DELETE_IN_CTE = "WITH gone AS (DELETE FROM receipts WHERE id = {} RETURNING id) SELECT * FROM gone"
@@ -405,6 +408,7 @@ def in_block_of_driver(*statements, **options):
         (execute(select(func.try_insert())), False),
         (execute(select(func.probe())), False),
         (execute(select(func.careful())), True),
+        (execute(select(func.loud())), True),
         (in_block_of_driver("SAVEPOINT a", "ROLLBACK TO a; DELETE FROM receipts"), True),
         (in_block_of_driver("DELETE FROM receipts; SAVEPOINT a", "ROLLBACK TO a"), True),
         (copying("COPY ledger (id) FROM STDIN", "1\n"), True),
