@@ -26,6 +26,7 @@ from persistence.engine.errors import (
 )
 from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.comparing import alembic_comparison_options, ignore_changed_server_defaults
+from persistence.schema.default_grants import revoke_defaults_before_commits, write_revocation
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.rendering import flatten_alembic_operations
 from persistence.schema.table_check import check_parts_are_migrated, check_tables_and_columns_exist
@@ -82,6 +83,7 @@ try:
     ):
         hide_other_schemas(connection)
         connection.commit()
+        revoke_defaults_before_commits(connection)
         if database.schema and context.is_offline_mode():
             print(f'SET search_path = "{database.schema}";\n', file=script)
         context.configure(
@@ -90,6 +92,7 @@ try:
             **alembic_comparison_options(),
             process_revision_directives=name_and_check_draft_migrations,
             output_buffer=script,
+            on_version_apply=write_revocation,
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions
             transaction_per_migration=True,
         )

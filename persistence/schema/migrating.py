@@ -31,6 +31,7 @@ from persistence.engine.errors import (
 )
 from persistence.engine.own_schema import hide_other_schemas, schema_of
 from persistence.engine.process_locks import InterProcessLock, create_inter_process_lock
+from persistence.schema.default_grants import revoke_defaults_before_commits
 from persistence.schema.history import (
     MigrationState,
     applied_revisions,
@@ -159,6 +160,7 @@ def apply_migrations(database: Database, report_wait: WaitReporter = _wait_silen
                 # Readers and the writer then do not wait for each other. The file keeps this mode.
                 connection.exec_driver_sql("PRAGMA journal_mode = WAL")
             database.leave_autocommit(connection)
+            revoke_defaults_before_commits(connection)
             _move_revisions_to_project_table(connection)
             states = _read_states(connection)
             for state in states:

@@ -14,11 +14,12 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.schema.exposure import find_exposure
 from persistence.schema.migrating import migrate
-from tests.support import pages
+from tests.support import interpreter, pages
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.postgresql import WORKER, as_worker
+from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import install_programs, server_folder
 from worker.operations.doctor import examine
@@ -142,7 +143,9 @@ def test_a_sequence_that_cannot_be_checked_causes_no_finding(url, revoked):
 
 
 @pytest.mark.parametrize("schema", [None, "Guest-1"])
-def test_migrate_prints_how_to_revoke_what_the_host_grants_by_default(copy_of, schema, monkeypatch):
+def test_migrate_revokes_what_the_host_grants_by_default_or_prints_how(
+    copy_of, schema, monkeypatch
+):
     url = copy_of("template0")
     execute(url, WORKER_GRANTS)
     for kind in ("SCHEMAS", "TABLES", "SEQUENCES", "FUNCTIONS"):
@@ -155,6 +158,7 @@ def test_migrate_prints_how_to_revoke_what_the_host_grants_by_default(copy_of, s
 
     result = worker("migrate")
     assert result.exit_code == 0
+    assert usable_by(url, "anon") == ["articles", "articles_id_seq"]
     (line,) = (line for line in result.output.splitlines() if "REVOKE" in line)
     assert database_problems(as_worker(url), schema) == [EXPOSED]
     of_worker = usable_by(url, WORKER)
@@ -164,6 +168,82 @@ def test_migrate_prints_how_to_revoke_what_the_host_grants_by_default(copy_of, s
     assert usable_by(url, WORKER) == of_worker
     assert database_problems(as_worker(url), schema) == []
     assert "REVOKE" not in worker("migrate").output
+
+
+@pytest.mark.parametrize(
+    ("grant", "kept"),
+    [
+        ("ALL ON ALL TABLES IN SCHEMA public", ["articles", "entities"]),
+        ("ALL ON ALL SEQUENCES IN SCHEMA public", ["articles_id_seq"]),
+        ("SELECT (body) ON dead_letters", []),
+        ("SELECT, INSERT ON incoming_commands", []),
+        ("INSERT ON incoming_commands, outbox", ["incoming_commands"]),
+        ("INSERT (component, type, body) ON incoming_commands", ["incoming_commands"]),
+    ],
+)
+def test_the_upgrade_takes_our_existing_tables_from_a_web_role(url, grant, kept):
+    execute(url, f"CREATE TABLE articles (id serial); GRANT {grant} TO anon")
+    execute(url, "UPDATE alembic_version SET version_num = 'c035'")
+    of_worker = usable_by(url, WORKER)
+    migrate(Database(url))
+    assert usable_by(url, "anon") == kept
+    assert usable_by(url, WORKER) == of_worker
+
+
+MIGRATION = """
+from alembic import op
+
+revision = "0001_tables"
+down_revision = None
+
+
+def upgrade():
+    op.execute("CREATE TABLE secrets (id serial)")
+    op.execute("CREATE TABLE published (id serial)")
+    op.execute("ALTER TABLE published ENABLE ROW LEVEL SECURITY")
+    op.execute("CREATE TABLE prices (id int)")
+    op.execute("REVOKE INSERT, UPDATE, DELETE ON prices FROM anon")
+    op.execute("ALTER TABLE articles ADD COLUMN title text")
+    op.execute("ALTER TABLE articles RENAME TO posts")
+    if not op.get_context().as_sql:
+        with op.get_context().autocommit_block():
+            op.execute("CREATE INDEX CONCURRENTLY ON secrets (id)")
+    op.execute("DO $$ BEGIN CREATE TABLE later (id int); EXCEPTION WHEN OTHERS THEN END $$")
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["migrate", "alembic", "script"])
+def test_a_migration_of_a_project_keeps_its_new_tables_private(url, way, tmp_path):
+    for kind in ("TABLES", "SEQUENCES"):
+        execute(url, f"ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT ALL ON {kind} TO anon")
+    execute(url, "CREATE TABLE articles (id int)")
+    folder = tmp_path / "host" / "persistence" / "migrations"
+    folder.mkdir(parents=True)
+    (folder / "0001_tables.py").write_text(MIGRATION)
+    (tmp_path / "host" / "component.py").write_text(
+        f"AGGREGATES = ()\nMIGRATIONS = {str(folder)!r}"
+    )
+    (tmp_path / "alembic.ini").write_text(
+        f"[alembic]\nscript_location = persistence:migrations\nversion_locations = {folder}"
+        "\npath_separator = os"
+    )
+    variables = environment(
+        AGGREGATES="host.component", DATABASE_URL=url, PYTHONPATH=f"{tmp_path}:{ROOT}"
+    )
+    arguments = {
+        "migrate": "worker migrate",
+        "alembic": "alembic upgrade heads",
+        "script": "alembic upgrade heads --sql",
+    }
+
+    done = interpreter.run(arguments[way].split(), variables, tmp_path)
+    assert done.returncode == 0, done.stderr
+    if way == "script":
+        execute(url, done.stdout)
+
+    assert usable_by(url, "anon") == ["posts", "prices", "published", "published_id_seq"]
+    assert "secrets" in usable_by(url, WORKER)
 
 
 @pytest.mark.parametrize(
