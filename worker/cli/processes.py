@@ -30,6 +30,7 @@ from worker.consumer.queue_claims import claim_queues
 from worker.definition.shard_checks import shard_warnings
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
+from worker.runtime import sentry
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
     BrokerUnavailable,
@@ -41,7 +42,7 @@ from worker.runtime.exceptions import (
 from worker.runtime.garbage import start_garbage_collection
 from worker.runtime.health import Health, require_schema
 from worker.runtime.health_server import open_listening_socket, start_health_server
-from worker.runtime.logs.error_records import flush_reports, report_fatal_error
+from worker.runtime.logs.error_records import report_fatal_error
 from worker.runtime.logs.logger import log
 from worker.runtime.logs.output import exit_immediately
 from worker.runtime.metrics import Metrics
@@ -256,7 +257,7 @@ def _run_with_metrics_and_watchdog(
             presence.stop()
             metrics.summary.log_and_reset()
             component.tracing.finish()
-    flush_reports()
+    sentry.flush()
     exit_if_threads_remain()
 
 

@@ -9,6 +9,7 @@ from persistence.config.project import source_package_names
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
 from worker.composition import import_definition
+from worker.runtime import sentry
 from worker.runtime.logs.logger import configure_logs
 from worker.settings import Settings, read_settings
 
@@ -20,6 +21,7 @@ def load_settings_and_logging(process_name: str | None = None) -> Settings:
         process_name: The name that identifies this process in each log line.
     """
     settings = read_settings()
+    sentry.hide_secrets()
     configure_logs(settings.log_level, settings.log_format, process_name, source_package_names())
     return settings
 
@@ -28,6 +30,7 @@ def start_project(process_name: str) -> Settings:
     """Read the settings, configure logging, and call the functions in `ON_START`."""
     settings = load_settings_and_logging(process_name)
     definition = import_definition()
+    sentry.hide_secrets()
     packages = source_package_names()
     packages |= {name.partition(".")[0] for name in definition.code_module_names if name}
     # A logger would keep a configuration of the project, which is replaced afterwards.
@@ -35,6 +38,7 @@ def start_project(process_name: str) -> Settings:
     try:
         for function in definition.on_start:
             function()
+            sentry.hide_secrets()  # It may have imported Sentry.
     finally:  # The project may have configured `logging` or structlog since.
         configure_logs(settings.log_level, settings.log_format, process_name, packages)
     return settings

@@ -22,6 +22,7 @@ from worker.client.transport import (
     current_recorder,
 )
 from worker.processing.incoming import row_from_message
+from worker.runtime import sentry
 from worker.settings import Settings
 
 DEFAULT_TIMEOUT_SECONDS = 30.0
@@ -83,6 +84,7 @@ class Client:
     def __init__(self, settings: Settings | None = None, *, queue: str | None = None) -> None:
         if isinstance(settings, str):
             raise TypeError("Expected settings, not a str. For another component, use `queue=`.")
+        sentry.hide_secrets_in_our_errors()
         self._is_closed = False
         self._get_target = target_getter(settings, queue)
         self._broker = BrokerTransport(self._get_target)

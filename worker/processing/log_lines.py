@@ -17,6 +17,7 @@ from worker.processing.failure_texts import (
     traceback_without_messages,
 )
 from worker.processing.headers import valid_trace_headers
+from worker.runtime import sentry
 from worker.runtime.logs.error_records import FailedAttempt
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
@@ -109,8 +110,9 @@ class FailureLog:
     ) -> None:
         """Add a failed attempt to `errors`."""
         number = attempt.counted_attempts
+        scopes = sentry.current_scopes()
         self.errors.append(
-            FailedAttempt(error, item.command_id, item.message.type, number, is_last)
+            FailedAttempt(error, item.command_id, item.message.type, number, is_last, scopes)
         )
 
     def write(self) -> None:

@@ -46,6 +46,7 @@ from worker.processing.settlement import Settlement
 from worker.processing.translation import replaces_failed_event
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.processing.waiting import Waits
+from worker.runtime import sentry
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logs.error_records import FailedAttempt
 from worker.runtime.logs.logger import log
@@ -264,7 +265,8 @@ class BatchTransaction:
             for position, item in enumerate(self._within_limits(read, failure_log)):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
-                with self._command_span(item):
+                # Outside the proof, to which a new scope would be a changed context variable.
+                with self._command_span(item), sentry.isolation_scope():
                     entry, decision = self._decide(item, read)
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
                 if segmenter:

@@ -5,16 +5,13 @@ or the handlers of the root logger.
 """
 
 import logging
-import sys
-from functools import cache
 from logging import ERROR, NOTSET, WARNING
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.plain_errors import plain_error
+from worker.runtime import sentry
 from worker.runtime.logs.logger import log
-
-SENTRY_FLUSH_SECONDS = 2.0
 
 _logger = logging.getLogger("worker.errors")
 
@@ -26,6 +23,7 @@ class FailedAttempt(NamedTuple):
         error: The record's `exc_info`. It is a `GivenUp` if there is no exception.
         number: The record's `attempt`. It begins again at 1 after a replay.
         is_last: Whether the command or the task has become a dead letter.
+        scopes: Those of Sentry in which the command has run.
     """
 
     error: BaseException
@@ -33,6 +31,7 @@ class FailedAttempt(NamedTuple):
     command_type: str | None
     number: int
     is_last: bool
+    scopes: sentry.Scopes | None = None
 
 
 def report_failed_attempt(attempt: FailedAttempt) -> None:
@@ -45,24 +44,20 @@ def report_failed_attempt(attempt: FailedAttempt) -> None:
     }
     level = ERROR if attempt.number == 1 or attempt.is_last else WARNING
     message = "attempt failed, given up" if attempt.is_last else "attempt failed"
-    _report(level, message, attempt.error, fields)
+    with sentry.using(attempt.scopes):
+        _report(level, message, attempt.error, fields)
 
 
 def report_fatal_error(error: BaseException) -> None:
     """Report the exception that ends this process."""
     fields = {"command_id": None, "command_type": None, "attempt": None, "is_last": True}
     _report(ERROR, "the process ends", error, fields)
-    flush_reports()
-
-
-def flush_reports() -> None:
-    """Let Sentry send what it holds. A process that has threads left runs no exit handler."""
-    if sentry := sys.modules.get("sentry_sdk"):
-        sentry.flush(SENTRY_FLUSH_SECONDS)
+    sentry.flush()
 
 
 def _report(level: int, message: str, error: BaseException, fields: dict[str, Any]) -> None:
     try:
+        sentry.hide_secrets()
         _prepare_logger()
         _logger.log(level, message, exc_info=plain_error(error), extra=fields)
     except BaseException as failure:  # A project's handler or filter can raise anything.
@@ -77,18 +72,8 @@ def _prepare_logger() -> None:
         _logger.addHandler(logging.NullHandler())
     if _logger.level == NOTSET:
         _logger.setLevel(WARNING)
-    if "sentry_sdk" in sys.modules and (handler := _sentry_handler()):
+    if handler := sentry.log_handler():
         _logger.addHandler(handler)
-
-
-@cache
-def _sentry_handler() -> logging.Handler | None:
-    """Return the handler that Sentry needs from its version 3 on. Before, it reads every logger."""
-    if sys.modules["sentry_sdk"].VERSION.startswith(("0.", "1.", "2.")):
-        return None
-    from sentry_sdk.integrations.logging import EventHandler  # noqa: PLC0415 - no dependency
-
-    return EventHandler(ERROR)
 
 
 _prepare_logger()
