@@ -46,10 +46,10 @@ from worker.processing.settlement import Settlement
 from worker.processing.translation import replaces_failed_event
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.processing.waiting import Waits
-from worker.runtime import sentry
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logs.error_records import FailedAttempt
 from worker.runtime.logs.logger import log
+from worker.runtime.sentry import CommandScopes
 
 # Each keeps its exception until the commit, and with it the local variables of its handler.
 MAX_FAILURES_PER_BATCH = 100
@@ -149,6 +149,7 @@ class Shared:
     locked_commands: LockedCommands
     unreported_errors: deque[FailedAttempt]
     max_seconds: float
+    sentry_scopes: CommandScopes = field(default_factory=CommandScopes)
 
 
 class Locked(NamedTuple):
@@ -266,7 +267,7 @@ class BatchTransaction:
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
                 # Outside the proof, to which a new scope would be a changed context variable.
-                with self._command_span(item), sentry.isolation_scope():
+                with self._command_span(item), self._sentry_scope(item):
                     entry, decision = self._decide(item, read)
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
                 if segmenter:
@@ -400,6 +401,11 @@ class BatchTransaction:
             return _NO_SPAN
         queue = self._component.settings.command_queue
         return tracing.command_span(queue, item.message.headers, item.message.message_id)
+
+    def _sentry_scope(self, item: DecodedMessage) -> AbstractContextManager[None]:
+        if isinstance(self._mode, RunHandlers):
+            return self._shared.sentry_scopes.begin(item.command_id)
+        return self._shared.sentry_scopes.resume(item.command_id)
 
     def _decide(self, item: DecodedMessage, read: Read) -> tuple[InboxEntry | None, Decision]:
         """Return a command's inbox entry, and the decision about the command."""

@@ -10,6 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
+from uuid import UUID
 
 from persistence.config.masking import map_json_strings, mask_secrets
 
@@ -80,12 +81,29 @@ class Scopes(NamedTuple):
     current: "Scope"
 
 
-def isolation_scope() -> AbstractContextManager[object]:
-    """Enclose a command, so that what it tells Sentry holds for no other command."""
-    if not _has_scopes():
-        return _NO_SCOPE
-    scope: AbstractContextManager[object] = _sdk().isolation_scope()
-    return scope
+class CommandScopes:
+    """Gives each command an isolation scope, so that what it tells Sentry holds for no other."""
+
+    def __init__(self) -> None:
+        self._latest: dict[UUID | None, Scopes | None] = {}  # of one command at most
+
+    def begin(self, command_id: UUID | None) -> AbstractContextManager[None]:
+        """Enclose a command in a new scope."""
+        return self._isolating(command_id) if _has_scopes() else _NO_SCOPE
+
+    def resume(self, command_id: UUID | None) -> AbstractContextManager[None]:
+        """Enclose a command in its scope again if it was the last to run, or else in a new one.
+
+        If the database refuses a command's writes, a second transaction records the failure.
+        """
+        scopes = self._latest.get(command_id)
+        return using(scopes) if scopes else self.begin(command_id)
+
+    @contextmanager
+    def _isolating(self, command_id: UUID | None) -> Iterator[None]:
+        with _sdk().isolation_scope():
+            self._latest = {command_id: current_scopes()}
+            yield
 
 
 def current_scopes() -> Scopes | None:

@@ -1,4 +1,4 @@
-"""A `Client` leaves the settings, the imports, the logging and the Sentry of its program alone."""
+"""A `Client` leaves the settings, the imports and the logging of its program alone."""
 
 import json
 import subprocess
