@@ -13,6 +13,7 @@ from starlette.exceptions import StarletteDeprecationWarning
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
+from persistence.operations.audit import os_user_name
 from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import read
@@ -22,7 +23,7 @@ from worker.console.application import make_console_asgi_app
 from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 from worker.processing.processor import Processor
 from worker.settings import Settings
 from worker.tooling.dev.ports import find_free_port
@@ -34,6 +35,9 @@ with catch_warnings():  # it would rather have a successor of httpx, which few h
 PORT = 8088
 HOST = f"127.0.0.1:{PORT}"
 ORIGIN = f"http://{HOST}"
+# The user of a console for which a test names no tokens, like one who starts it in a terminal.
+OPERATOR = ConsoleAccessToken(os_user_name(), ALL_ROLES, "token-of-the-operator")
+AS_OPERATOR = {"authorization": f"Bearer {OPERATOR.secret}"}
 
 
 @contextmanager
@@ -49,9 +53,14 @@ def console(
 ) -> Iterator[TestClient]:
     """Give a client, whose requests have the host and the origin of the console's own pages.
 
+    Without `tokens` or `tokens_file`, the client sends the token of `OPERATOR`.
     `public`: the catalogue is for everybody. `changes`: settings of the component.
     """
     own = settings(database.url.render_as_string(hide_password=False), **changes)
+    headers = {"origin": ORIGIN, "accept": "application/json"}
+    if not tokens and not tokens_file:
+        tokens = (OPERATOR,)
+        headers |= AS_OPERATOR
     told = ConsoleSettings(
         host=host,
         port=PORT,
@@ -61,7 +70,6 @@ def console(
         has_public_catalogue=public,
     )
     state = ConsoleState(own, told, aggregates)
-    headers = {"origin": ORIGIN, "accept": "application/json"}
     client = TestClient(
         make_console_asgi_app(state),
         ORIGIN,
@@ -90,7 +98,8 @@ def wrong(**fields: Any) -> dict[str, Any]:
 def console_of(
     own: Settings, aggregates: Sequence[Aggregate] = (THING,), **told: Any
 ) -> ConsoleState:
-    """Return what a console works with, at a free port; without tokens where none are told."""
+    """Return what a console works with, at a free port; by default, it knows `OPERATOR`."""
+    told.setdefault("tokens", (OPERATOR,))
     return ConsoleState(own, ConsoleSettings(port=find_free_port(), **told), aggregates)
 
 

@@ -28,7 +28,9 @@ def write_scripts(stage: Stage) -> None:
     """Write each project's environment to a file, and scripts that run its programs with it."""
     (stage.folder / "bin").mkdir()
     for project in stage.projects:
-        (stage.folder / f"{project.name}.env").write_text(_exports(project))
+        environment_file = stage.folder / f"{project.name}.env"
+        environment_file.touch(mode=0o600)  # It holds the console's token.
+        environment_file.write_text(_exports(project))
         _write_script(stage, project.name, project, ["-m", project.name])
     _write_script(stage, "provider", stage.shop, stage.provider_arguments)
 
@@ -36,7 +38,7 @@ def write_scripts(stage: Stage) -> None:
 def describe(stage: Stage) -> str:
     """Return the addresses, the environment and the process ids, in lines that can be copied."""
     sections = [
-        f"# {project.name}: console {_console_url(project)}\n"
+        f"# {project.name}: console {_login_link(project)}\n"
         f"# . {stage.folder}/{project.name}.env\n{_exports(project)}"
         for project in stage.projects
     ]
@@ -82,6 +84,10 @@ def send_orders(stage: Stage, minutes: int) -> None:
 
 def _console_url(project: Project) -> str:
     return f"http://{LOOPBACK}:{project.settings['CONSOLE_PORT']}"
+
+
+def _login_link(project: Project) -> str:
+    return f"{_console_url(project)}/?token={project.settings['CONSOLE_TOKEN']}"
 
 
 def _exports(project: Project) -> str:

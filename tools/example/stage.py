@@ -2,6 +2,7 @@
 
 import json
 import os
+import secrets
 import signal
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -139,6 +140,7 @@ class Stage:
             "MANAGEMENT_URL": self.management_url,
             "DATABASE_URL": self.database.create_database(name),
             "CONSOLE_PORT": str(find_free_port()),
+            "CONSOLE_TOKEN": secrets.token_urlsafe(24),
             "no_proxy": LOOPBACK,
         }
         return Project(name, settings | own_settings)

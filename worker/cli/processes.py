@@ -5,12 +5,14 @@ import os
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 import click
 
 from persistence.engine.errors import DatabaseUnavailable
+from persistence.operations.audit import os_user_name
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
 from persistence.schema.history import pin_migrations
 from persistence.schema.number_check import (
@@ -267,13 +269,26 @@ def run_console() -> None:
     with explain_missing_package_extra("console"):
         from worker.console.server import serve_web_console as serve_console  # noqa: PLC0415
         from worker.console.settings import read_console_settings  # noqa: PLC0415
+        from worker.console.tokens import generate_token  # noqa: PLC0415
 
     console_settings = read_console_settings()
+    link = console_settings.url.rstrip("/") or console_settings.address
+    if not console_settings.tokens and not console_settings.tokens_file:
+        # Anything but a terminal may be a log, which others can read.
+        if not sys.stderr.isatty():
+            raise SettingsError(
+                "The console needs a token. Set CONSOLE_TOKEN, for example to the output of"
+                " `openssl rand -hex 16`, or set CONSOLE_TOKENS_FILE. Or start the console in a"
+                " terminal, where it prints a link with a new token."
+            )
+        token = generate_token(os_user_name())
+        console_settings = replace(console_settings, tokens=(token,))
+        link = f"{link}/?token={token.secret}"
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
     pin_migrations()
     start_garbage_collection()
-    print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
+    print_address = partial(click.echo, f"The console is at {link}", err=True)
     with _bind_error_as_settings_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)
 

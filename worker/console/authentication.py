@@ -10,7 +10,7 @@ from time import monotonic
 from typing import NamedTuple
 
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import ALL_ROLES, ConsoleAccessToken, read_tokens_file
+from worker.console.tokens import ConsoleAccessToken, read_tokens_file
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
@@ -63,12 +63,7 @@ class Authenticator:
         return user
 
     def user_for_session(self, session_id: str) -> ConsoleAccessToken | None:
-        """Return the user of a login session, or None if the session is unknown or expired.
-
-        If the console requires no token, return an anonymous user with all roles.
-        """
-        if self._settings.has_no_tokens:
-            return ConsoleAccessToken(None, ALL_ROLES)
+        """Return the user of a login session, or None if the session is unknown or expired."""
         if IS_STARTED_BY_DEV:
             return self._user_for_dev_session(session_id)
         session = self._sessions.get(session_id)

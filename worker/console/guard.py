@@ -3,7 +3,6 @@
 import re
 from collections.abc import Collection
 from dataclasses import dataclass
-from functools import partial
 from urllib.parse import urlencode
 
 from starlette.datastructures import MutableHeaders
@@ -20,7 +19,6 @@ from worker.runtime.logs.logger import log
 SAFE_HTTP_METHODS = {"GET", "HEAD"}
 # The values of `Sec-Fetch-Site` for a request from a console page, and for a typed address.
 TRUSTED_SEC_FETCH_SITE_VALUES = {"same-origin", "none"}
-_PROXY_HEADER_PATTERN = re.compile(r"forwarded|via|x-real-ip|x-forwarded-.*")
 # No page of the console comes near these limits.
 MAX_URL_PATH_CHARACTERS = 1000
 MAX_URL_QUERY_PARAMETERS = 300
@@ -69,7 +67,6 @@ class SecurityMiddleware:
 
         try:
             _check_request_host_origin_and_size(request)
-            _refuse_unexpected_proxy(request)
             responder = self._authenticate_or_redirect(request) or self.app
         except RequestError as error:
             responder = JSONResponse({"error": str(error)}, error.status)
@@ -120,11 +117,7 @@ def _add_security_headers_fix_redirect(request: ConsoleRequest, headers: Mutable
 def _check_request_host_origin_and_size(request: ConsoleRequest) -> None:
     """Reject a request with a wrong host, a foreign origin, or an oversized URL or cookie."""
     if not _is_allowed_host(request):
-        raise RequestError(
-            400,
-            "Unknown host name. Set CONSOLE_URL to the console's address. Also set tokens, unless a"
-            " proxy authenticates every user.",
-        )
+        raise RequestError(400, "Unknown host name. Set CONSOLE_URL to the console's address.")
     if _is_cross_site_request(request):
         raise RequestError(403, "Requests from another site are not allowed.")
     is_oversized = (
@@ -137,25 +130,11 @@ def _check_request_host_origin_and_size(request: ConsoleRequest) -> None:
         raise RequestError(422, "The URL or the cookies are too long.")
 
 
-def _refuse_unexpected_proxy(request: ConsoleRequest) -> None:
-    """Reject a forwarded request if the console would take its sender for a local user."""
-    settings = request.app_state.console
-    if settings.url or not settings.has_no_tokens:
-        return
-    if any(map(_PROXY_HEADER_PATTERN.fullmatch, request.headers)):
-        raise RequestError(
-            403,
-            "A proxy has forwarded this request, but the console has no tokens. Set CONSOLE_TOKEN"
-            " or CONSOLE_TOKENS_FILE. Or, if the proxy authenticates every user, set CONSOLE_URL to"
-            " the console's address.",
-        )
-
-
 def _is_allowed_host(request: ConsoleRequest) -> bool:
     """Check the `Host` header, to protect a console on a loopback address from DNS rebinding.
 
     A browser that is misled by DNS rebinding sends a foreign name with the console's own port.
-    A tunnel or a proxy has another port, and is allowed if the console requires a token.
+    A tunnel or a proxy has another port, and is allowed.
     """
     settings = request.app_state.console
     host = request.headers.get("host", "")
@@ -164,9 +143,7 @@ def _is_allowed_host(request: ConsoleRequest) -> bool:
     if not settings.listens_on_loopback or host == settings.public_url.netloc:
         return True
     host_name = re.sub(r":\d+$", "", host).strip("[]")
-    if is_loopback(host_name):
-        return True
-    return not settings.has_no_tokens and not host.endswith(f":{settings.port}")
+    return is_loopback(host_name) or not host.endswith(f":{settings.port}")
 
 
 def _is_cross_site_request(request: ConsoleRequest) -> bool:
@@ -177,7 +154,7 @@ def _is_cross_site_request(request: ConsoleRequest) -> bool:
     origin = headers.get("origin")
     own_origins = {f"//{headers['host']}", f"//{settings.public_url.netloc}"}  # Without a scheme.
     has_foreign_origin = origin is not None and origin.partition(":")[2] not in own_origins
-    if fetch_site == "same-origin" and not settings.has_no_tokens:
+    if fetch_site == "same-origin":
         # Trust the browser: a proxy may have rewritten the `Host` header.
         has_foreign_origin = False
     if request.method in SAFE_HTTP_METHODS:
@@ -185,24 +162,33 @@ def _is_cross_site_request(request: ConsoleRequest) -> bool:
         return has_foreign_origin or (
             fetch_site not in TRUSTED_SEC_FETCH_SITE_VALUES and not is_link
         )
-    if origin is None:
-        # Browsers send `Origin` with a POST. Without it, neither a cookie nor a local address is
-        # enough: the client must show that it is a program, by an `Authorization` header.
-        return "authorization" not in headers
+    if origin is None and not _bearer_token(request):
+        # Browsers send `Origin` with a POST. Without it, a cookie is not enough: the client must
+        # show that it is a program, by a bearer token.
+        return True
     return has_foreign_origin or fetch_site not in TRUSTED_SEC_FETCH_SITE_VALUES
+
+
+def _bearer_token(request: ConsoleRequest) -> str:
+    """Return the bearer token of the `Authorization` header, or an empty string."""
+    scheme, _, credentials = request.headers.get("authorization", "").partition(" ")
+    return credentials.strip() if scheme.lower() == "bearer" else ""
 
 
 def _authenticate(request: ConsoleRequest) -> ConsoleAccessToken | None:
     """Find the user by bearer token or session cookie, and store the user in the request."""
     authenticator = request.app_state.authenticator
-    scheme, _, credentials = request.headers.get("authorization", "").partition(" ")
-    secret = credentials.strip()
-    if request.app_state.console.has_no_tokens or not secret:
-        find_user = partial(authenticator.user_for_session, request.session_id)
-    elif scheme.lower() == "bearer":
-        find_user = partial(authenticator.user_for_token, secret)
-    else:
-        return None
+    secret = _bearer_token(request)
+    # An action without `Origin` has been let through for its bearer token, so only that counts.
+    may_use_session = request.method in SAFE_HTTP_METHODS or "origin" in request.headers
+
+    def find_user() -> ConsoleAccessToken | None:
+        user = authenticator.user_for_token(secret)
+        # An `Authorization` header without one of our tokens may belong to the login of a proxy.
+        if user is None and may_use_session:
+            return authenticator.user_for_session(request.session_id)
+        return user
+
     user = find_user()
     request.scope["user"] = user
     request.state.reauthenticate = find_user
@@ -216,7 +202,7 @@ def _redirect_to_login(next_url: str) -> Response:
 
 
 def _log_in_with_url_token(request: ConsoleRequest) -> Response:
-    """Log a browser in with the token in the URL, as in the link that `worker dev` prints.
+    """Log a browser in with the token in the URL, as in the link that a terminal shows.
 
     The response redirects to the URL without the token, to keep it out of the browser's history
     and out of `Referer` headers. A link on another site is ignored, because it could log the user
@@ -226,7 +212,7 @@ def _log_in_with_url_token(request: ConsoleRequest) -> Response:
     is_cross_site = (
         request.headers.get("sec-fetch-site", "none") not in TRUSTED_SEC_FETCH_SITE_VALUES
     )
-    if request.app_state.console.has_no_tokens or is_cross_site:
+    if is_cross_site:
         return RedirectResponse(clean_url, 303)
     response = log_in_and_redirect(request, request.query_params["token"], clean_url)
     if response:

@@ -63,8 +63,8 @@ class ConsoleRequest(Request):
 
     @property
     def actor_name(self) -> str:
-        """The name for the audit log: the token's name, or else the operating system user's."""
-        return self.user.name or audit.os_user_name()
+        """The name for the audit log: the token's name, or `anonymous` without a token."""
+        return self.user.name or "anonymous"
 
     @property
     def session_id(self) -> str:

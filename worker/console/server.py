@@ -74,9 +74,7 @@ def build_uvicorn_config(state: ConsoleState) -> uvicorn.Config:
 
 
 def warn_about_insecure_settings(settings: ConsoleSettings) -> None:
-    """Log a warning if the console requires no token, or serves plain HTTP to other machines."""
-    if settings.has_no_tokens:
-        log.warning("every user of this machine has full access: set CONSOLE_TOKEN")
+    """Log a warning if the console serves plain HTTP to other machines."""
     if not settings.listens_on_loopback:
         log.warning(
             "remote connections are not encrypted: use a proxy with TLS", host=settings.host

@@ -15,7 +15,6 @@ from worker.console.tokens import (
     read_tokens_file,
 )
 from worker.runtime.environment import EnvVariableReader, raise_as_settings_error
-from worker.runtime.exceptions import SettingsError
 
 _PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)
 
@@ -28,10 +27,10 @@ class ConsoleSettings:
         host: The address on which the console listens.
         port: The port on which the console listens.
         tokens: A token that is accepted in addition to those of the file, with all roles.
+            Outside a terminal, the console needs this token or that file.
         tokens_file: The path of a file with tokens and their roles.
         url: The address at which browsers find the console behind a proxy.
         has_public_catalogue: Whether the message catalogue can be read without a token.
-        has_no_tokens: Whether no token is configured. Every local user then has all roles.
         listens_on_loopback: Whether only this machine can connect.
         cookie_name: The name of the session cookie.
         public_url: The parts of `url`.
@@ -46,7 +45,6 @@ class ConsoleSettings:
     has_public_catalogue: bool = False
 
     def __post_init__(self) -> None:
-        self.has_no_tokens = not (self.tokens or self.tokens_file)
         self.listens_on_loopback = is_loopback(self.host)
         # Browsers share cookies between all ports of a host, so the name includes the port.
         self.cookie_name = f"console-{self.port}"
@@ -67,8 +65,7 @@ def read_console_settings() -> ConsoleSettings:
     """Read the console's settings from the environment.
 
     Raises:
-        SettingsError: A value is invalid, or other machines could connect without a token. The
-            message is one line, and names the variable.
+        SettingsError: A value is invalid. The message is one line, and names the variable.
     """
     valid_secret = validate.Regexp(
         VALID_TOKEN_SECRET_PATTERN, error=f"Must have {TOKEN_SECRET_RULES_TEXT}."
@@ -85,7 +82,7 @@ def read_console_settings() -> ConsoleSettings:
     has_public_catalogue = env.bool("CONSOLE_PUBLIC_CATALOGUE", False)
     if tokens_file:
         read_tokens_file(tokens_file)  # Fail at startup if the file is invalid.
-    settings = ConsoleSettings(
+    return ConsoleSettings(
         host=host,
         port=port,
         tokens=(ConsoleAccessToken("console", ALL_ROLES, secret),) if secret else (),
@@ -93,12 +90,6 @@ def read_console_settings() -> ConsoleSettings:
         url=url,
         has_public_catalogue=has_public_catalogue,
     )
-    if settings.has_no_tokens and not settings.listens_on_loopback:
-        raise SettingsError(
-            f"CONSOLE_HOST: {host} is reachable from other machines;"
-            " set CONSOLE_TOKEN or CONSOLE_TOKENS_FILE."
-        )
-    return settings
 
 
 def is_loopback(host: str) -> bool:

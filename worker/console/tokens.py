@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from json import detect_encoding
 from pathlib import Path
+from secrets import token_urlsafe
 
 from persistence.config.masking import register_secret_for_masking
 from worker.runtime.exceptions import SettingsError
@@ -35,8 +36,7 @@ class ConsoleAccessToken:
     """A console user: a name and roles, with the secret that authenticates them.
 
     Attributes:
-        name: The user's name. If it is None, the audit log names the operating system user that
-            started the console.
+        name: The user's name, or None for a visitor who has no token.
         roles: The roles that the token grants.
         secret: The text that the user enters to log in, or sends as a bearer token.
         expires_at: The time from which the token is invalid, or None if it never expires.
@@ -48,14 +48,20 @@ class ConsoleAccessToken:
     expires_at: datetime | None = None
 
 
+def generate_token(name: str) -> ConsoleAccessToken:
+    """Return a random token with all roles, whose secret is masked in logs."""
+    secret = token_urlsafe(24)
+    register_secret_for_masking(secret)
+    return ConsoleAccessToken(name, ALL_ROLES, secret)
+
+
 def read_tokens_file(path: str) -> tuple[ConsoleAccessToken, ...]:
     """Read console access tokens from a file with lines `NAME ROLE,ROLE SECRET [EXPIRY]`.
 
     The secrets are registered for masking, so that logs never show them.
 
     Raises:
-        SettingsError: The file is unreadable, has an invalid line, or has no token. An empty file
-            is an error, because configuring a file means that tokens are required. The message
+        SettingsError: The file is unreadable, has an invalid line, or has no token. The message
             never contains a secret.
     """
     location = f"CONSOLE_TOKENS_FILE: {path}"

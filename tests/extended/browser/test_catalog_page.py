@@ -1,14 +1,12 @@
 """The page of the catalogue in a browser, on a screen and on a phone."""
 
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, sync_playwright
+from playwright.sync_api import Browser, Page
 
 from tests.sample.aggregates import ORDER
 from tests.support.component import settings
-from tools.chromium import chromium
 from tools.node import node_modules
 from worker.composition import compose
 from worker.tooling.contract.document import build_asyncapi_document
@@ -25,16 +23,6 @@ def address(tmp_path_factory: pytest.TempPathFactory) -> str:
         render_catalogue_page(build_asyncapi_document(compose(settings(), [ORDER]), "1.2.0"))
     )
     return file.as_uri()
-
-
-@pytest.fixture(scope="module")
-def browser() -> Iterator[Browser]:
-    program: Path = chromium()
-    with sync_playwright() as playwright:
-        arguments = ["--no-sandbox", "--disable-gpu"]
-        browser = playwright.chromium.launch(executable_path=program, args=arguments)
-        yield browser
-        browser.close()
 
 
 @pytest.fixture(params=[(1440, "light"), (390, "dark")], ids=["screen", "phone"])

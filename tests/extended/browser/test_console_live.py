@@ -11,7 +11,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.component import settings
-from tests.support.console import console_of, serving
+from tests.support.console import AS_OPERATOR, OPERATOR, console_of, serving
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.amqp.broker import Broker
@@ -42,7 +42,8 @@ def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
             publisher.wait(lambda: not publisher.pending)
             return not sent.returned  # as it is until somebody listens
 
-        with httpx.stream("GET", f"{address}/events/stream?type=thing.Created") as answer:
+        stream = f"{address}/events/stream?type=thing.Created"
+        with httpx.stream("GET", stream, headers=AS_OPERATOR) as answer:
             wait_for(is_taken, "a listener at the exchange")
             lines = (line for line in answer.iter_lines() if line.startswith("data: "))
             heard = json.loads(next(lines)[6:])["events"]
@@ -55,7 +56,7 @@ def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(
 
 def test_a_console_answers_while_others_say_half_a_line(system: System) -> None:
     port = find_free_port()
-    console = system.start("console", CONSOLE_PORT=str(port))
+    console = system.start("console", CONSOLE_PORT=str(port), CONSOLE_TOKEN=OPERATOR.secret)
     console.wait_for_log("127.0.0.1")
     with ExitStack() as stack:
         for _ in range(1_021):

@@ -7,7 +7,7 @@ from threading import Event, Thread
 from uuid import uuid4
 
 import pytest
-from playwright.sync_api import Browser, Page, expect, sync_playwright
+from playwright.sync_api import Browser, Page, expect
 
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.reader import DeadLetterReader
@@ -16,13 +16,12 @@ from persistence.engine.database import Database
 from persistence.tables import retries
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.console import console_of, serving, wrong
+from tests.support.console import AS_OPERATOR, OPERATOR, console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.lending import AGGREGATES, lending_component
 from tests.support.messages import UPDATE, read
 from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
-from tools.chromium import chromium
 from tools.node import node_modules
 from worker.console.samples import POINTS_PER_PLOT, MetricsSample
 from worker.console.state import ConsoleState
@@ -77,16 +76,6 @@ UNDER_WAY = re.compile("^([1-9]|[123][0-9])$")
 REFUSALS = re.compile(r"status of (404|409|422) \(")
 
 
-@pytest.fixture(scope="module")
-def browser() -> Iterator[Browser]:
-    with sync_playwright() as playwright:
-        arguments = ["--no-sandbox", "--disable-gpu"]
-        program = chromium()
-        browser = playwright.chromium.launch(executable_path=program, args=arguments)
-        yield browser
-        browser.close()
-
-
 @pytest.fixture
 def world(sqlite: Database) -> ReplayScenario:
     """A component with 200 dead letters of three causes; the handler is mended since."""
@@ -116,6 +105,8 @@ def page(request: pytest.FixtureRequest, browser: Browser, address: str) -> Iter
     width, colours = request.param
     viewport = {"width": width, "height": 900}
     context = browser.new_context(viewport=viewport, color_scheme=colours, base_url=address)
+    login = {"token": OPERATOR.secret}
+    context.request.post("/login", form=login, headers={"origin": address}, max_redirects=0)
     page = context.new_page()
     page.set_default_timeout(20_000)
     complaints: list[str] = []
@@ -362,7 +353,9 @@ def test_a_page_turns_grey_while_the_console_is_away(
 ) -> None:
     own = settings(world.database.url.render_as_string(hide_password=False))
     state = console_of(own, world.component.aggregates)
-    with browser.new_context(base_url=state.console.address) as context:
+    with browser.new_context(
+        base_url=state.console.address, extra_http_headers=AS_OPERATOR
+    ) as context:
         page = context.new_page()
         page.clock.install()
         note, figures = page.locator(".note"), page.locator(".tiles")
@@ -483,7 +476,10 @@ def test_the_browser_rounds_no_id_and_takes_no_id_for_markup(
         lending.apply("invoice.IssueInvoice", invoice_id=large, amount=large + 2)
         lending.apply("article.AddArticle", sku="<b>a/b?x=1")
         state = console_of(lending.component.settings, AGGREGATES)
-        with serving(state) as address, browser.new_page(base_url=address) as page:
+        with (
+            serving(state) as address,
+            browser.new_page(base_url=address, extra_http_headers=AS_OPERATOR) as page,
+        ):
             for aggregate_id in (large, "<b>a/b?x=1"):
                 page.goto("/events")
                 expect(page.locator("#events")).to_contain_text(f"amount {large + 2}")
@@ -501,7 +497,10 @@ def test_the_send_form_shows_a_command_that_changed_nothing_as_applied(
             lambda _, draft: lending.apply(draft.type, **draft.content),
         )
         state = console_of(lending.component.settings, AGGREGATES)
-        with serving(state) as address, browser.new_page(base_url=address) as page:
+        with (
+            serving(state) as address,
+            browser.new_page(base_url=address, extra_http_headers=AS_OPERATOR) as page,
+        ):
             page.goto("/send?type=loan.Confirm")
             page.get_by_label("loan_id").fill("7")
             page.get_by_role("button", name="Send 1 command").first.click()

@@ -13,7 +13,7 @@ import pytest
 from domain.ids import aggregate_uuid
 from persistence.engine.database import Database
 from persistence.waiting.kinds import Reason
-from tests.support.console import TestClient, console, console_of, serving
+from tests.support.console import AS_OPERATOR, TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console.pages import send
 from worker.operations.events import summarise_event_body
@@ -156,7 +156,7 @@ def test_live_events_are_filtered_by_type_and_id_and_have_numbers_as_text(lendin
         for kind, aggregate_id in IDS:
             query = {"aggregate": aggregate_id, "aggregate_type": kind}
             with httpx.stream(
-                "GET", f"{address}/events/stream", params=query, timeout=20
+                "GET", f"{address}/events/stream", params=query, headers=AS_OPERATOR, timeout=20
             ) as answer:
                 data = next(line for line in answer.iter_lines() if line.startswith("data: "))
             (event,) = json.loads(data.removeprefix("data: "))["events"]

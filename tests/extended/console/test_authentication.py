@@ -283,11 +283,10 @@ def test_a_file_of_tokens_that_all_may_read_is_warned_of(mode, warnings, tmp_pat
 @pytest.mark.parametrize(
     ("told", "warning"),
     [
-        ({}, "every user of this machine"),
         ({"tokens": (ANN,)}, None),
         ({"tokens": (ANN,), "host": "10.0.0.1"}, "not encrypted"),
     ],
-    ids=["without a token", "with one", "on another host"],
+    ids=["on loopback", "on another host"],
 )
 def test_the_start_warns_of_whoever_else_can_come(told, warning):
     with capture_logs() as logs:

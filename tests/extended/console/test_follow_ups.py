@@ -8,7 +8,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.relay_session import RelaySession
-from tests.support.console import TestClient, console, console_of, serving
+from tests.support.console import AS_OPERATOR, TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from tests.support.overview import read_tiles
 from worker.console import sampling
@@ -102,7 +102,7 @@ def test_live_events_leave_out_the_outcomes_that_were_never_published(lending):
     lending.apply_deadlines()
     with (
         serving(console_of(lending.component.settings, AGGREGATES)) as address,
-        httpx.stream("GET", f"{address}/events/stream", timeout=20) as answer,
+        httpx.stream("GET", f"{address}/events/stream", headers=AS_OPERATOR, timeout=20) as answer,
     ):
         data = next(line for line in answer.iter_lines() if line.startswith("data: "))
     types = [event["type"] for event in json.loads(data.removeprefix("data: "))["events"]]

@@ -266,14 +266,6 @@ def test_a_program_with_a_token_needs_no_origin_and_the_audit_names_the_token(cl
     assert (entry["actor"], entry["action"]) == ("replayer", "dead group")
 
 
-def test_on_this_machine_alone_no_token_is_needed_but_an_origin_for_acting(sqlite):
-    letter = store_dead_letter(sqlite, wrong())
-    with console(sqlite) as client:
-        assert client.get("/letters").json()["count"] == 1
-        del client.headers["origin"]
-        assert client.post(f"/letters/{letter}/replay").status_code == 403
-
-
 def test_markup_and_escape_sequences_of_a_sender_are_text(sqlite):
     evil = "<script>alert(1)</script>\x1b[2J\u202e\"'><img src=x onerror=alert(1)>"
     store_dead_letter(sqlite, wrong(**{evil: 1, "value": evil}))

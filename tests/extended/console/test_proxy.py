@@ -5,7 +5,7 @@ import re
 import pytest
 
 from persistence.engine.database import Database
-from tests.support.console import HOST, PORT, TestClient, console
+from tests.support.console import HOST, TestClient, console
 from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
@@ -28,6 +28,7 @@ FORWARDED = {
     "Forwarded": "for=203.0.113.7",
     "Via": "1.1 proxy",
 }
+PROXY_LOGINS = ["Basic YW5uOnNlY3JldA==", "Negotiate YIIabc", "Bearer token-of-the-single-sign-on"]
 
 
 def log_in(client: TestClient, **fields: str) -> str:
@@ -50,37 +51,45 @@ def test_one_logs_in_and_acts_by_every_usual_way(way, sqlite: Database):
         assert client.post("/waiting/now", data={"all": 1, "count": 0}, headers=session).is_success
 
 
-def test_without_tokens_a_tunnel_is_fine_and_a_foreign_name_is_not(sqlite: Database):
-    with console(sqlite) as client:
-        tunnel = {"host": "localhost:9000", "origin": "http://localhost:9000"}
-        assert client.get("/letters", headers=tunnel).status_code == 200
-        for host in ("ops.example", "ops.example:9000", f"ops.example:{PORT}"):
-            answer = client.get("/letters", headers={"host": host, "origin": f"http://{host}"})
-            assert answer.status_code == 400
-            assert "CONSOLE_URL" in answer.text
-        forged = {"origin": "https://evil.example", **NAMED}
-        assert client.post("/waiting/now", headers=forged).status_code == 403
-
-
-@pytest.mark.parametrize("header", FORWARDED)
-def test_without_tokens_or_its_url_it_refuses_what_a_proxy_has_forwarded(header, sqlite: Database):
-    with console(sqlite) as client:
-        client.headers[header] = FORWARDED[header]
-        answer = client.get("/letters")
-        assert answer.status_code == 403
-        assert "CONSOLE_TOKEN" in answer.text
-        assert "CONSOLE_URL" in answer.text
-        assert client.post("/waiting/now", data={"all": 1, "count": 0}).status_code == 403
-
-
-def test_with_tokens_or_its_url_it_serves_what_a_proxy_has_forwarded(sqlite: Database):
+def test_what_a_proxy_has_forwarded_needs_a_token_like_any_request(sqlite: Database):
     with console(sqlite, ANN) as client:
         client.headers.update(FORWARDED)
         assert client.get("/letters").status_code == 401
         log_in(client)
         assert client.get("/letters").status_code == 200
-    with console(sqlite, url="https://ops.example") as client:
-        assert client.get("/letters", headers=FORWARDED).status_code == 200
+
+
+@pytest.mark.parametrize("authorization", PROXY_LOGINS)
+def test_the_login_of_a_proxy_neither_begins_nor_ends_a_session(authorization, sqlite: Database):
+    with console(sqlite, ANN) as client:
+        client.headers["authorization"] = authorization
+        assert client.get("/letters").status_code == 401
+        log_in(client)
+        assert client.get("/letters").status_code == 200
+        assert client.post("/waiting/now", data={"all": 1, "count": 0}).is_success
+
+
+@pytest.mark.parametrize("authorization", PROXY_LOGINS)
+def test_the_login_of_a_proxy_does_not_replace_the_origin(authorization, sqlite: Database):
+    with console(sqlite, ANN) as client:
+        log_in(client)
+        del client.headers["origin"]
+        client.headers["authorization"] = authorization
+        answer = client.post("/waiting/now", data={"all": 1, "count": 0})
+        assert answer.status_code in (401, 403)
+
+
+@pytest.mark.parametrize(
+    "headers",
+    [{"origin": "https://evil.example"}, {"sec-fetch-site": "cross-site"}],
+    ids=["by its origin", "without an origin"],
+)
+def test_another_site_cannot_act_with_the_token_that_a_proxy_adds(headers, sqlite: Database):
+    with console(sqlite, ANN) as client:
+        del client.headers["origin"]
+        client.headers["authorization"] = f"Bearer {ANN.secret}"
+        answer = client.post("/waiting/now", data={"all": 1, "count": 0}, headers=headers)
+        assert answer.status_code == 403
 
 
 @pytest.mark.parametrize("cut", [True, False], ids=["the proxy cuts it off", "it passes it on"])

@@ -11,7 +11,14 @@ from sqlalchemy import update
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, inbox
 from tests.support.component import component, settings
-from tests.support.console import console, console_of, serving, store_dead_letter, wrong
+from tests.support.console import (
+    AS_OPERATOR,
+    console,
+    console_of,
+    serving,
+    store_dead_letter,
+    wrong,
+)
 from tests.support.messages import CREATE, create, read
 from worker.console.plots import svg_path_data_for_series
 from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample
@@ -117,7 +124,9 @@ def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
     heard = {}
     with serving(console_of(settings(sqlite.url.render_as_string(hide_password=False)))) as address:
         for filter in ("", f"?aggregate={thing['thing_id']}"):
-            with httpx.stream("GET", f"{address}/events/stream{filter}", timeout=20) as answer:
+            with httpx.stream(
+                "GET", f"{address}/events/stream{filter}", headers=AS_OPERATOR, timeout=20
+            ) as answer:
                 lines = (line for line in answer.iter_lines() if line.startswith("data: "))
                 heard[filter] = json.loads(next(lines)[6:])
     every, chosen = heard.values()

@@ -13,7 +13,14 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from tests.support.component import settings
-from tests.support.console import console, console_of, serving, store_dead_letter, wrong
+from tests.support.console import (
+    AS_OPERATOR,
+    console,
+    console_of,
+    serving,
+    store_dead_letter,
+    wrong,
+)
 from tests.support.waiting import wait_for
 from worker.console.application import MAX_PENDING_SEARCHES, run_slow_handler
 from worker.console.errors import RequestError
@@ -48,11 +55,16 @@ def test_other_pages_are_answered_while_searches_wait(postgresql: Database, monk
     with serving(state) as address, ThreadPoolExecutor(3) as others:
         with held(postgresql):
             asked = [
-                others.submit(httpx.get, f"{address}/letters?text=x", timeout=60) for _ in range(3)
+                others.submit(
+                    httpx.get, f"{address}/letters?text=x", headers=AS_OPERATOR, timeout=60
+                )
+                for _ in range(3)
             ]
             wait_for(lambda: waiting(postgresql) > 0, "a search")
             for page in ("/audit", "/events", "/operations/1"):
-                assert httpx.get(f"{address}{page}", timeout=20).status_code in (200, 404)
+                assert httpx.get(
+                    f"{address}{page}", headers=AS_OPERATOR, timeout=20
+                ).status_code in (200, 404)
             assert not any(request.done() for request in asked)
         assert {request.result().status_code for request in asked} == {200}
 

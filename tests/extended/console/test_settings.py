@@ -1,4 +1,4 @@
-"""Who may come is read from the environment, and refused where it would be everybody."""
+"""Who may come is read from the environment."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -37,15 +37,6 @@ def test_the_address_is_one_that_a_browser_finds(monkeypatch):
     for host, address in {"0.0.0.0": "localhost", "::": "localhost", "::1": "[::1]"}.items():
         monkeypatch.setenv("CONSOLE_HOST", host)
         assert read_console_settings().address == f"http://{address}:8088"
-
-
-@pytest.mark.parametrize("host", ["0.0.0.0", "::", "10.0.0.1", "console.example"])
-def test_another_host_is_refused_without_a_token(host, monkeypatch):
-    monkeypatch.setenv("CONSOLE_HOST", host)
-    with pytest.raises(SettingsError, match=r"CONSOLE_HOST.*set CONSOLE_TOKEN"):
-        read_console_settings()
-    monkeypatch.setenv("CONSOLE_TOKEN", LONG)
-    assert read_console_settings().host == host
 
 
 def test_a_token_that_no_header_can_carry_is_refused(monkeypatch):

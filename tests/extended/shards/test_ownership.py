@@ -16,6 +16,7 @@ from persistence.tables import metadata
 from tests.sample import with_shards
 from tests.sample.thing import Create, new_thing_id
 from tests.support import pages
+from tests.support.console import AS_OPERATOR, OPERATOR
 from tests.support.foreign import SentCommand
 from tests.support.health import metric
 from tests.support.project import ROOT, environment
@@ -107,11 +108,11 @@ def test_the_console_of_one_shard_sends_to_the_other(shards):
     start(shards.high)
     port = find_free_port()
     url = f"http://127.0.0.1:{port}"
-    shards.low.start("console", CONSOLE_PORT=str(port))
+    shards.low.start("console", CONSOLE_PORT=str(port), CONSOLE_TOKEN=OPERATOR.secret)
     wait_for(lambda: answers(url), "the console")
     command = fill(FOREIGN)
     form = {"type": command.type, "body": json.dumps(command.body)}
-    headers = {"Origin": url}
+    headers = {"Origin": url, **AS_OPERATOR}
     with httpx.Client(base_url=url, headers=headers, follow_redirects=True, trust_env=False) as web:
         page = web.post("/send", data=form)
         assert "Send it from a program" not in web.get("/send").text

@@ -11,6 +11,7 @@ import httpx
 import pytest
 
 from tests.support import installed
+from tests.support.console import AS_OPERATOR, OPERATOR
 from tests.support.foreign import SentCommand
 from tests.support.project import PACKAGES, PYTHON
 from tests.support.system import System
@@ -115,9 +116,10 @@ def its_rule_is_heard(system: System, project: Path) -> None:
 
 def its_pages_are_served(system: System, project: Path) -> None:
     port = find_free_port()
-    system.start("console", root=project, CONSOLE_PORT=str(port)).wait_for_log("127.0.0.1")
+    settings = {"CONSOLE_PORT": str(port), "CONSOLE_TOKEN": OPERATOR.secret}
+    system.start("console", root=project, **settings).wait_for_log("127.0.0.1")
     for page in ("/", "/catalogue", "/static/console.css"):
-        assert httpx.get(f"http://127.0.0.1:{port}{page}").status_code == 200
+        assert httpx.get(f"http://127.0.0.1:{port}{page}", headers=AS_OPERATOR).status_code == 200
     assert "order.UpdateValue" in system.call("catalog", "--html", root=project)
 
 

@@ -34,7 +34,8 @@ console = lazy_cli_command(
     "processes:run_console",
     help="""Serve the web console, until Ctrl-C.
 
-    Requires the `console` extra.
+    Requires the `console` extra. Without CONSOLE_TOKEN or CONSOLE_TOKENS_FILE, it starts only in a
+    terminal, and prints a link with a new token.
     """,
 )
 

@@ -106,7 +106,6 @@ def choose_console_url(settings: ConsoleSettings) -> tuple[str, dict[str, str]]:
         variables["CONSOLE_PORT"] = str(port)
     if settings.tokens:
         return settings.address, variables
-    # Without a token, every user of this machine could use the console.
     token = _read_or_create_console_token()
     variables["CONSOLE_TOKEN"] = token
     return f"{settings.address}/?token={token}", variables
