@@ -22,6 +22,7 @@ from tests.support import forking
 from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
 from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
+from worker.runtime.logs import logger
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.dev import ports
 from worker.tooling.dev.processes import ServerProcess
@@ -114,17 +115,14 @@ def final_cleanup() -> Iterator[ExitStack]:
 
 @pytest.fixture(autouse=True)
 def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Undo a test's configuration of structlog, and keep loggers from caching it."""
-    before, configure = structlog.get_config(), structlog.configure
+    """Undo a test's configuration of structlog, and keep our lines visible to `capture_logs`."""
+    before = structlog.get_config()
     processors = list(before["processors"])
-
-    def configure_without_cache(**given: Any) -> None:
-        configure(**given | {"cache_logger_on_first_use": False})
-
-    monkeypatch.setattr(structlog, "configure", configure_without_cache)
+    vars(logger.log).pop("bind", None)  # A fixture of a wider scope may have run a command.
+    monkeypatch.setattr(logger, "_detach_own_logger", lambda writer: None)
     yield
     before["processors"][:] = processors
-    configure(**before)
+    structlog.configure(**before)
 
 
 @pytest.fixture(autouse=True)

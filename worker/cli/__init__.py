@@ -19,11 +19,13 @@ def main() -> None:
     def set_up_process() -> None:
         """Set up the output streams and the signal handlers, just before a command runs."""
         # Imported here, because `--help` needs neither.
+        from worker.runtime.logs.logger import start_logs  # noqa: PLC0415
         from worker.runtime.logs.output import make_output_nonblocking  # noqa: PLC0415
         from worker.runtime.stack_dumps import install_stack_dump_signal_handlers  # noqa: PLC0415
 
         # A service drops output rather than block on a slow reader. Other commands must not.
         make_output_nonblocking(include_stdout=is_service)
+        start_logs()
         install_stack_dump_signal_handlers()
 
     try:

@@ -7,7 +7,6 @@ from sysconfig import get_path
 from traceback import extract_tb
 
 import click
-import structlog
 
 from domain.introspection import DefinitionError
 from persistence.aggregates.load_errors import AggregateLoadError
@@ -16,7 +15,7 @@ from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
 from worker.package_clashes import explain_failed_import
 from worker.runtime.exceptions import BrokerUnavailable, UserError
-from worker.runtime.logs.logger import configure_logs, log
+from worker.runtime.logs.logger import is_log_started, log, start_logs
 from worker.runtime.logs.output import exit_immediately
 from worker.runtime.showing import escape_multiline
 
@@ -83,9 +82,9 @@ def exit_with_error(error: Exception) -> None:
 
 
 def _log_traceback(error: Exception) -> None:
-    if not structlog.is_configured():
+    if not is_log_started():
         # The default configuration prints local variables, which include the settings.
-        configure_logs("info", "console")
+        start_logs()
     log.debug("the command raised an unexpected error", exc_info=error)
 
 

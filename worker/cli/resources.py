@@ -3,8 +3,6 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-import structlog
-
 from persistence.config.project import source_package_names
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
@@ -33,8 +31,6 @@ def start_project(process_name: str) -> Settings:
     sentry.hide_secrets()
     packages = source_package_names()
     packages |= {name.partition(".")[0] for name in definition.code_module_names if name}
-    # A logger would keep a configuration of the project, which is replaced afterwards.
-    structlog.configure(cache_logger_on_first_use=False)
     try:
         for function in definition.on_start:
             function()

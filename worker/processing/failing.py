@@ -28,7 +28,7 @@ from worker.processing.decoding import (
     aggregate_id_in_body,
     aggregate_of_message_type,
 )
-from worker.processing.log_lines import FailureLog
+from worker.processing.log_lines import FailureLog, pointers_to_error
 from worker.processing.recorder import Recorder
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
@@ -111,8 +111,9 @@ class Failures:
             attempt.counted_attempts, self._settings.retry_delays
         )
         summary = failure_texts.error_summary_without_message(error)
+        pointers = pointers_to_error(error, item.command_id)
         self._failure_log.add(
-            "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
+            "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat(), **pointers
         )
         reason = failure_texts.masked_error_class_and_message(error)
         frames = failure_texts.traceback_without_messages(error)
@@ -130,7 +131,10 @@ class Failures:
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
         summary = failure_texts.error_summary_without_message(error)
-        self._failure_log.add("attempt failed, command given up", item, attempt.number, summary)
+        pointers = pointers_to_error(error, item.command_id)
+        self._failure_log.add(
+            "attempt failed, command given up", item, attempt.number, summary, **pointers
+        )
         if isinstance(error, Undecodable):  # Its type or a field is still unknown.
             dead_letter = failure_texts.build_dead_letter(
                 item, error.kind, error.reason, errors=error.errors, attempts=attempt.history

@@ -2,10 +2,13 @@
 
 from collections.abc import Mapping
 from logging import DEBUG, WARNING
+from traceback import walk_tb
 from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId, may_be_hashed_id
+from domain.plain_errors import plain_error
+from persistence.config.project import cli_program_name, source_package_names
 from persistence.outbox.store import OutboxRow
 from persistence.waiting.kinds import CommandAttempt
 from worker.amqp import wire
@@ -36,6 +39,25 @@ def command_log_line(
         "correlation_id": message.correlation_id or item.command_id,
     }
     return _build_log_line_with_ids(component, message.headers, event, ids) | more
+
+
+def pointers_to_error(error: BaseException | None, command_id: object) -> LogLineFields:
+    """Return the fields that tell where an error was raised, and which command shows its text.
+
+    The place is the innermost one in the project's code, or else the innermost of all.
+    """
+    fields: LogLineFields = {"see": f"{cli_program_name()} command {command_id}"}
+    frames = list(walk_tb(plain_error(error).__traceback__)) if error is not None else []
+    if not frames:
+        return fields
+    packages = source_package_names()
+    own_frames = [
+        (frame, line)
+        for frame, line in frames
+        if frame.f_globals.get("__name__", "").partition(".")[0] in packages
+    ]
+    frame, line = (own_frames or frames)[-1]
+    return {"file": frame.f_code.co_filename, "line": line, **fields}
 
 
 def outgoing_message_log_line(

@@ -13,7 +13,7 @@ from persistence.inbox.results import CommandResult
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
-from worker.processing.log_lines import LogLineFields, command_log_line
+from worker.processing.log_lines import LogLineFields, command_log_line, pointers_to_error
 from worker.runtime.exceptions import GivenUp
 from worker.runtime.health import Health
 from worker.runtime.logs.error_records import FailedAttempt, report_failed_attempt
@@ -68,11 +68,12 @@ class AttemptLog:
                 log.error(**self._line(attempt, "task given up", kind=kind))
             case AttemptFailed() as failure if state == results.RETRYING:
                 self._write_failure_before_retry(attempt, failure)
-            case AttemptFailed(error_name=error):
-                log.error(**self._line(attempt, "task attempt failed, task given up", error=error))
+            case AttemptFailed() as failure:
+                event = "task attempt failed, task given up"
+                log.error(**self._failure_line(attempt, event, failure))
 
     def _write_failure_before_retry(self, attempt: FinishedAttempt, failure: AttemptFailed) -> None:
-        line = self._line(attempt, "task attempt failed", error=failure.error_name)
+        line = self._failure_line(attempt, "task attempt failed", failure)
         traceback = failure.traceback if IS_STARTED_BY_DEV else failure.loggable_traceback
         key = attempt.task.type, failure.error_name
         now = monotonic()
@@ -82,6 +83,12 @@ class AttemptLog:
             return
         self._warned_at[key] = now
         log.warning(**line, traceback=traceback, similar=self._failures_since_warning.pop(key, 0))
+
+    def _failure_line(
+        self, attempt: FinishedAttempt, event: str, failure: AttemptFailed
+    ) -> LogLineFields:
+        pointers = pointers_to_error(failure.error, attempt.task.command_id)
+        return self._line(attempt, event, error=failure.error_name, **pointers)
 
     def _line(self, attempt: FinishedAttempt, event: str, **fields: object) -> LogLineFields:
         message = message_from_stored_command(attempt.task.message)

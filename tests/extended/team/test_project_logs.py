@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.sample.with_reports import SENDERS_TEXT
 from tests.support.errands import log_lines
 
 DICT_CONFIG = """
@@ -162,30 +163,23 @@ def test_a_handler_on_standard_output_does_not_spoil_the_result_of_a_command(job
     assert json.loads(jobs.call("dead", "list", "--json", IMPORT_SCRIPT=setup)) == []
 
 
-MASK_OR_FAIL = """
-import structlog
-from tests.sample import with_reports
-def mask(logger, method_name, event):
-    assert event["extra"]["step"] != "command"
-    return event | {"extra": "masked"}
-with_reports.log = structlog.get_logger()
-structlog.configure([mask, structlog.processors.JSONRenderer()], cache_logger_on_first_use=True)
-"""
-
-
-def test_processors_of_structlog_mask_the_lines_of_handlers_and_fail_no_command(jobs):
-    (sent,) = jobs.send("")
-    consumer = jobs.start("consume", IMPORT_SCRIPT=MASK_OR_FAIL)
-    tasks = jobs.start("tasks", START_SCRIPT=MASK_OR_FAIL)
-    jobs.wait_for(finished=1)
-    assert [consumer.stop(), tasks.stop()] == [0, 0]
-    lines = log_lines(consumer, "step of 1") + log_lines(tasks, "step of 1")
-    assert [line["extra"] for line in lines] == ["masked"] * 5
-    (withheld,) = log_lines(consumer, "a log processor has failed, so this line is withheld")
-    assert withheld["command_id"] == sent.command_id
-    assert withheld["logger"] == "tests.sample.with_reports"
-    source = Path(withheld["file"]).read_text().splitlines()
-    assert "log.info(" in source[withheld["line"] - 1]
+@pytest.mark.parametrize(
+    ("trouble", "event"),
+    [
+        ("command:raise", "attempt failed"),
+        ("command:raise", "attempt failed, command given up"),
+        ("task:raise", "task attempt failed, task given up"),
+    ],
+)
+def test_a_failed_attempt_names_its_place_and_the_command_that_shows_its_text(jobs, trouble, event):
+    jobs.send(trouble)
+    processes = jobs.start("consume"), jobs.start("tasks")
+    jobs.wait_for(finished=0, dead=1)
+    assert [process.stop() for process in processes] == [0, 0]
+    line, *_ = (line for process in processes for line in log_lines(process, event))
+    assert "raise LookupError" in Path(line["file"]).read_text().splitlines()[line["line"] - 1]
+    assert SENDERS_TEXT not in str(line)
+    assert SENDERS_TEXT in jobs.call(*line["see"].split()[-2:])
 
 
 START_DJANGO = """

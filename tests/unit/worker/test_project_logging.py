@@ -7,18 +7,18 @@ import logging
 import sys
 import threading
 
+import orjson
 import pytest
 import structlog
 from django.utils.log import RequireDebugTrue
-from structlog import processors, stdlib
+from structlog import configure, processors, stdlib
 from structlog.contextvars import bound_contextvars, merge_contextvars
 from structlog.testing import capture_logs
 
-from worker.runtime.logs.logger import configure_logs, log
+from worker.runtime.logs import standard_logging
+from worker.runtime.logs.logger import _detach_own_logger, configure_logs, log, start_logs
 
 CARD = "4111111111111111"
-# The fixture `restore_log_configuration` replaces this function by one that never caches.
-configure = structlog.configure
 
 
 @pytest.fixture(autouse=True)
@@ -31,6 +31,10 @@ def restore_logging(monkeypatch):
             monkeypatch.setattr(logger, "filters", [])
     for module in sys, threading:
         monkeypatch.setattr(module, "excepthook", module.excepthook)
+    monkeypatch.setattr(standard_logging, "_loggers_of_structlog", set())
+    # The fixture `restore_log_configuration` has replaced it.
+    monkeypatch.setattr("worker.runtime.logs.logger._detach_own_logger", _detach_own_logger)
+    structlog.reset_defaults()
     logger_class = logging.getLoggerClass()
     yield
     logging.setLoggerClass(logger_class)
@@ -42,6 +46,7 @@ def start(request):
     """Return a function that configures the log around a project's setup, as a process does."""
 
     def start(setup, format="json"):
+        start_logs()
         if request.param == "at import":
             setup()
         configure_logs("info", format)
@@ -85,7 +90,6 @@ def configure_for_stdlib(*last):
             processors.CallsiteParameterAdder([processors.CallsiteParameter.FILENAME]),
             *last,
         ],
-        logger_factory=stdlib.LoggerFactory(),
         wrapper_class=stdlib.BoundLogger,
         cache_logger_on_first_use=True,
     )
@@ -96,13 +100,10 @@ def present():
 
 
 SETUPS = {
-    "json": lambda: configure([mask, processors.JSONRenderer(), fail]),
-    "tuple": lambda: configure((mask, structlog.dev.ConsoleRenderer())),
-    "own renderer": lambda: configure([mask, lambda _, __, event: event.pop("event"), fail]),
-    "renamed": lambda: configure([processors.EventRenamer("message"), mask]),
-    "django": lambda: configure_for_stdlib(mask, stdlib.ProcessorFormatter.wrap_for_formatter),
-    "kwargs": lambda: configure_for_stdlib(mask, stdlib.render_to_log_kwargs),
-    "args": lambda: configure_for_stdlib(mask, stdlib.render_to_log_args_and_kwargs),
+    "json": lambda: configure([mask, processors.JSONRenderer()]),
+    "bytes": lambda: configure((mask, processors.JSONRenderer(orjson.dumps))),
+    "no renderer": lambda: configure([mask]),
+    "stdlib": lambda: configure_for_stdlib(mask, processors.JSONRenderer()),
     "prepended": lambda: configure([mask, *present()]),
     "new end": lambda: configure([*present()[:-1], mask, processors.JSONRenderer()]),
     "inserted": lambda: present().insert(-1, mask),
@@ -118,14 +119,14 @@ def test_processors_run_once_on_the_lines_of_the_project_and_not_on_ours(start, 
         logger.info("paid by %s", CARD, url="amqp://u:hunter2@h/")
     (line,) = lines(capsys)
     assert (line["event"], line["card"], line["runs"]) == ("paid by ****", "****", 1)
-    assert (line["level"], line["timestamp"][-1]) == ("info", "Z")
     assert "hunter2" not in line["url"]
-    log.info("ours")
+    with bound_contextvars(card=CARD):
+        log.info("ours")
     assert [set(line) for line in lines(capsys)] == [{"event", "level", "timestamp"}]
 
 
 def test_a_line_names_its_caller(start, capsys):
-    start(SETUPS["django"])
+    start(SETUPS["stdlib"])
     for logger in structlog.get_logger(), structlog.get_logger(__name__):
         logger.info("paid by %s", CARD)
         (line,) = lines(capsys)
@@ -146,13 +147,13 @@ def test_a_processor_may_drop_a_line_or_a_bound_field(start, capsys):
     assert [set(line) for line in lines(capsys)] == [{"event", "level", "timestamp"}]
 
 
-@pytest.mark.parametrize("broken", [fail, lambda *_: None])
-def test_a_broken_processor_is_named_in_place_of_the_line(start, capsys, broken):
-    start(lambda: configure([broken, mask]))
+@pytest.mark.parametrize("wrapper_class", [None, stdlib.BoundLogger, structlog.BoundLogger])
+def test_a_broken_processor_is_named_in_place_of_the_line(start, capsys, wrapper_class):
+    start(lambda: configure([fail, mask], wrapper_class))
     with bound_contextvars(card=CARD):
         structlog.get_logger().info(CARD)
     (line,) = lines(capsys)
-    assert line["processor"] == broken.__name__
+    assert line["processor"] == "fail"
     assert CARD not in str(line)
 
 
@@ -178,12 +179,83 @@ def test_a_logger_that_was_bound_to_a_file_keeps_it(start):
 
 def test_without_a_configuration_lines_have_our_fields_and_can_be_captured(capsys):
     configure_logs("info", "json")
-    for logger in log, structlog.get_logger("shop"):
-        with capture_logs() as captured:
-            logger.info("captured")
-        logger.info("written")
-        assert captured == [{"event": "captured", "log_level": "info"}]
-        assert [list(line) for line in lines(capsys)] == [["event", "level", "timestamp"]]
+    logger = structlog.get_logger("shop")
+    with capture_logs() as captured:
+        logger.info("captured")
+    logger.info("written")
+    assert captured == [{"event": "captured", "log_level": "info"}]
+    assert [list(line) for line in lines(capsys)] == [["event", "level", "timestamp"]]
+
+
+def test_our_defaults_do_not_count_as_a_configuration():
+    configure_logs("info", "json")
+    assert not structlog.is_configured()
+    configure(cache_logger_on_first_use=True)
+    configure_logs("info", "json")
+    assert structlog.is_configured()
+
+
+def test_a_logger_that_was_bound_before_our_start_follows_the_project(start, capsys):
+    early = structlog.get_logger().bind(card=CARD)
+    start(SETUPS["json"])
+    early.debug("too low")
+    early.info("100%")
+    assert lines(capsys) == [{"event": "100%", "card": "****", "runs": 1}]
+
+
+def test_a_project_may_put_back_the_configuration_from_before_our_start(capsys):
+    before = structlog.get_config()
+    start_logs()
+    configure(**before)
+    structlog.get_logger().info("paid")
+    assert "paid" in capsys.readouterr().out
+
+
+def test_a_line_for_people_keeps_its_renderer_and_has_no_password(start, capsys):
+    start(lambda: configure([processors.LogfmtRenderer(key_order=["event"])]))
+    structlog.get_logger().info("paid", url="amqp://u:hunter2@h/")
+    assert capsys.readouterr().err == "event=paid url=amqp://u:***@h/\n"
+
+
+@pytest.mark.parametrize(("own_level", "events"), [(None, ["info"]), ("DEBUG", ["debug", "info"])])
+def test_log_level_applies_through_logging_unless_it_has_a_level(start, capsys, own_level, events):
+    def setup():
+        logging.root.handlers.clear()  # those of pytest
+        logging.root.setLevel(own_level or "WARNING")
+        steps = [stdlib.filter_by_level, stdlib.render_to_log_kwargs]
+        configure(steps, logger_factory=stdlib.LoggerFactory())
+
+    start(setup)
+    logger = structlog.get_logger(f"audit-{own_level}.cards")
+    logger.debug("debug")
+    logger.info("info")
+    assert [line["event"] for line in lines(capsys)] == events
+
+
+def test_a_formatter_that_a_project_sets_on_the_root_handlers_runs(capsys):
+    class Masking(logging.Formatter):
+        def format(self, record):
+            return super().format(record).replace(CARD, "****")
+
+    configure_logs("info", "json")
+    logging.root.handlers[0].setFormatter(Masking())
+    configure_logs("info", "json")
+    logging.getLogger("shop").error(CARD, exc_info=KeyError(CARD))
+    (line,) = lines(capsys)
+    assert line["event"].count("****") == 2
+    assert CARD not in str(line)
+
+
+def test_a_line_below_the_level_of_a_project_s_handler_is_not_copied_to_our_log(start, capsys):
+    def setup():
+        logging.root.handlers[:] = [logging.StreamHandler(io.StringIO())]
+        logging.root.handlers[0].setLevel("ERROR")
+        configure(logger_factory=stdlib.LoggerFactory())
+
+    start(setup)
+    structlog.get_logger("shop").warning(CARD)
+    logging.getLogger("library").warning("slow")
+    assert [line["event"] for line in lines(capsys)] == ["slow"]
 
 
 def test_a_logger_that_was_disabled_singly_stays_so(start, capsys, monkeypatch):
@@ -238,58 +310,34 @@ class Audited(stdlib.BoundLogger):
     def audit(self, event):
         self.warning("audit: %s", event)
 
-    def error(self, event=None, *arguments, **fields):
-        return super().error(event, *arguments, team="shop", **fields)
-
 
 class Semantic(structlog.BoundLoggerBase):
     def audit(self, event):
+        self._proxy_to_logger("debug", "too low")
         self._proxy_to_logger("warning", f"audit: {event}")
 
 
-class Quiet(structlog.make_filtering_bound_logger("error")):
+class Verbose(structlog.make_filtering_bound_logger("debug")):
     def audit(self, event):
-        self.warning("audit: %s", event)
+        self.debug("audit: %s", event)
 
 
-def log_in_every_way(logger):
-    logger.debug("too low", method_name="GET")
-    logger.log(5, "far too low")
-    logger.log(logging.WARNING, "%d%%", 5)
-    logger.bind(order=1).info("paid by %(name)s", {"name": "Ann"})
-    logger.msg("100%")
-    logger.fatal("down")
-    logger.warn("slow")
-    asyncio.run(logger.ainfo("paid by %s", "Bob"))
-    logger.exception("failed", exc_info=KeyError("size"))
-    assert [logger.is_enabled_for(level) for level in (10, 20)] == [False, True]
-
-
-@pytest.mark.parametrize("wrapper_class", [stdlib.BoundLogger, Audited, Semantic, Quiet])
-def test_a_logger_keeps_its_class_and_gives_the_same_lines(start, capsys, wrapper_class):
-    def note_method(logger, method_name, event):
-        return event | {"method": method_name}
-
-    def lines_with(configured):
-        add_caller = processors.CallsiteParameterAdder([processors.CallsiteParameter.FUNC_NAME])
-        start(lambda: configure([note_method, add_caller], wrapper_class=configured))
-        log_in_every_way(structlog.get_logger())
-        return [line | {"timestamp": None} for line in lines(capsys)]
-
-    expected = lines_with(structlog.make_filtering_bound_logger("debug"))
-    assert len(expected) == 7
-    assert lines_with(wrapper_class) == expected
-    logger = structlog.get_logger("shop").bind()
+@pytest.mark.parametrize("wrapper_class", [Audited, Semantic, Verbose])
+def test_a_project_s_class_keeps_its_methods_and_its_level(start, capsys, wrapper_class):
+    start(lambda: configure(wrapper_class=wrapper_class))
+    logger = structlog.get_logger().bind()
+    logger.audit("sold")
     assert isinstance(logger, wrapper_class)
+    assert [line["event"] for line in lines(capsys)] == ["audit: sold"]
+
+
+def test_a_logger_with_the_methods_of_logging_answers_by_log_level(start, capsys):
+    start(lambda: configure(wrapper_class=stdlib.BoundLogger))
+    logger = structlog.get_logger("shop")
     assert [logger.isEnabledFor(level) for level in (10, 20)] == [False, True]
     assert (logger.name, logger.getChild("mail").name) == ("shop", "shop.mail")
-
-
-@pytest.mark.parametrize("wrapper_class", [Audited, Semantic, Quiet])
-def test_the_methods_of_a_project_s_class_run(start, capsys, wrapper_class):
-    start(lambda: configure(wrapper_class=wrapper_class))
-    structlog.get_logger().audit("sold")
-    structlog.get_logger().error("failed")
-    audit, error = lines(capsys)
-    assert (audit["event"], audit["level"]) == ("audit: sold", "warning")
-    assert ("team" in error) == (wrapper_class is Audited)
+    asyncio.run(logger.ainfo("paid by %s", "Bob"))
+    logger.exception("failed", exc_info=KeyError("size"))
+    paid, failed = lines(capsys)
+    assert paid["event"] == "paid by Bob"
+    assert (failed["level"], failed["exception"]) == ("error", "KeyError: 'size'")

@@ -1,11 +1,14 @@
 """The logger that all modules of the worker share, and its output as JSON or for a terminal."""
 
+import json
+import logging
 import os
+import re
 import sys
 import threading
 from collections.abc import Iterable
 from contextlib import suppress
-from functools import cache, partial
+from functools import cache
 from typing import Any, NoReturn, TextIO
 
 import structlog
@@ -13,21 +16,17 @@ from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
 from persistence.config.masking import mask_secrets
-from worker.runtime.logs import standard_logging
-from worker.runtime.logs.project_loggers import NamedLogger, choose_wrapper_class
-from worker.runtime.logs.project_processors import ProjectProcessors, WorkerFields
+from worker.runtime.logs import project_structlog, standard_logging
 from worker.runtime.logs.standard_logging import Streams
 from worker.runtime.showing import sanitize_log_event
 
-log = structlog.wrap_logger(None, context_class=WorkerFields)
+log = structlog.wrap_logger(None)
 
 IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
+_JSON_STRING_PATTERN = re.compile(r'"(?:[^"\\]|\\.)*"')
 
 _own_streams: list[Streams] = []
-
-# A bound logger keeps the list that it has found, so this one is changed in place.
-_processors: list[Processor] = []
 
 
 def use_streams(stdout: TextIO, stderr: TextIO) -> None:
@@ -35,13 +34,29 @@ def use_streams(stdout: TextIO, stderr: TextIO) -> None:
     _own_streams.append(Streams(stdout, stderr))
 
 
+def start_logs() -> None:
+    """Set up structlog before the project is imported, which may bind loggers and log.
+
+    The settings can be read and checked only after that import. Then call `configure_logs`.
+    """
+    level = os.environ.get("LOG_LEVEL", "")
+    format = os.environ.get("LOG_FORMAT") or ("console" if sys.stderr.isatty() else "json")
+    writer = _Writer(level if level in ("debug", "warning", "error") else "info", format)
+    _configure_structlog(writer)
+
+
+def is_log_started() -> bool:
+    """Tell whether `start_logs` or `configure_logs` has been called."""
+    return "bind" in vars(log)
+
+
 def configure_logs(
     level: str, format: str, process: str | None = None, project_packages: Iterable[str] = ()
 ) -> None:
     """Set up structlog, and send `logging`, warnings and uncaught exceptions through it.
 
-    It can be called again, after a project has changed the configuration. A project's lines from
-    structlog pass through its own processors, and then get our format.
+    It can be called again, after a project has changed the configuration. What the project has
+    chosen stays.
 
     Args:
         level: The lowest level that is logged. `debug` adds a line for each batch and each command.
@@ -52,16 +67,10 @@ def configure_logs(
             project, those of its handlers and, in a source folder, those beside it.
     """
     streams = _own_streams[-1] if _own_streams else Streams(sys.stdout, sys.stderr)
-    renderer: Processor = structlog.processors.JSONRenderer(default=str)
-    if format == "console":
-        renderer = ConsoleRenderer(
-            colors=streams.stderr.isatty(), exception_formatter=plain_traceback
-        )
     # A service keeps its stream, because the project may redirect `sys.stderr`, even to `logging`.
-    stream = streams.stderr if process else None
-    writer = _Writer(renderer, process, stream)
-    _configure_structlog(level, writer)
-    forwarder = standard_logging.Forwarder(writer.write_record)
+    writer = _Writer(level, format, process, streams.stderr if process else None)
+    _configure_structlog(writer)
+    forwarder = standard_logging.Forwarder(writer.write, project_structlog.may_have_made)
     if not process:  # Standard output has the result of the command.
         streams = streams._replace(stdout=streams.stderr)
     standard_logging.connect(forwarder, level, project_packages, streams)
@@ -69,44 +78,73 @@ def configure_logs(
 
 
 class _Writer:
-    """The last processor, which adds our fields to a line and writes it."""
+    """Adds our fields to a line, masks and renders it, and writes it.
 
-    def __init__(self, renderer: Processor, process: str | None, stream: TextIO | None) -> None:
+    It takes no lock, because a signal handler may log too.
+    """
+
+    def __init__(
+        self, level: str, format: str, process: str | None = None, stream: TextIO | None = None
+    ) -> None:
+        self.level = logging.getLevelNamesMapping()[level.upper()]
+        self._process = process
+        self._stream = stream
+        self._renderer: Processor = structlog.processors.JSONRenderer(default=str)
+        if format == "console":
+            is_terminal = (stream or sys.stderr).isatty()
+            self._renderer = ConsoleRenderer(
+                colors=is_terminal, exception_formatter=plain_traceback
+            )
         self._steps: list[Processor] = [
-            _add_running_command,
+            _add_context,
             structlog.processors.add_log_level,
             structlog.processors.TimeStamper(fmt="iso", utc=True),
             structlog.processors.format_exc_info,
-            partial(_write_log_line, renderer, process, stream),
         ]
 
     def __call__(self, logger: Any, method_name: str, event: EventDict) -> NoReturn:
-        self._write(method_name, event)
+        """Write a line of the worker, as its only processor."""
+        self.write(method_name, event)
         raise structlog.DropEvent  # The logger would write it again.
 
-    def write_record(self, level_name: str, event: EventDict) -> None:
-        """Write a line whose level `logging` has accepted, even if that is below `LOG_LEVEL`."""
-        self._write(level_name, structlog.contextvars.merge_contextvars(None, level_name, event))
+    def write(self, level_name: str, event: EventDict) -> None:
+        """Write a line whose level has been accepted, even if that is below `LOG_LEVEL`."""
+        self._print(self.render(level_name, event))
 
-    def _write(self, level_name: str, event: Any) -> None:
+    def write_rendered(self, line: str) -> None:
+        """Mask and write a line that a project's renderer has made."""
+        self._print(_mask_rendered(line))
+
+    def render(self, level_name: str, event: Any) -> str:
         for step in self._steps:
             event = step(None, level_name, event)
+        if self._process:  # Not a context variable, which other threads would not see.
+            event["process"] = self._process
+        if isinstance(self._renderer, ConsoleRenderer):
+            _arrange_tracebacks(event)
+        try:
+            return str(self._renderer(None, level_name, sanitize_log_event(event)))
+        except Exception as error:  # A logging error must not fail a command.
+            return mask_secrets(f"cannot render a log line: {event.get('event')!r} ({error!r})")
+
+    def _print(self, line: str) -> None:
+        for candidate in filter(None, (self._stream, sys.stderr)):
+            with suppress(Exception):  # A handler may have detached or replaced the stream.
+                candidate.write(f"{line}\n")
+                break
 
 
-def _configure_structlog(level: str, writer: _Writer) -> None:
-    configured = structlog.get_config()
-    processors = configured["processors"]
-    projects = ProjectProcessors(each for each in processors if not isinstance(each, _Writer))
-    _processors[:] = [projects, writer]
-    structlog.configure(
-        processors=_processors,
-        wrapper_class=structlog.make_filtering_bound_logger(level),
-        logger_factory=NamedLogger,
-        cache_logger_on_first_use=True,
-    )
-    # This first use caches our logger, so a project's later `configure` does not reach it.
-    log.bind()
-    structlog.configure(wrapper_class=choose_wrapper_class(configured["wrapper_class"], level))
+def _configure_structlog(writer: _Writer) -> None:
+    project_structlog.fill_defaults(writer)
+    _detach_own_logger(writer)
+
+
+def _detach_own_logger(writer: _Writer) -> None:
+    """Make `log` independent of structlog's configuration, which belongs to the project."""
+    wrapper_class = structlog.make_filtering_bound_logger(writer.level)
+    own = structlog.wrap_logger(structlog.ReturnLogger(), [writer], wrapper_class, dict).bind()
+    # Modules have imported `log`. It is a proxy that calls its `bind` for each line.
+    log.bind = lambda **fields: own.bind(**fields) if fields else own
 
 
 @cache  # A project may replace them in `ON_START`.
@@ -115,39 +153,35 @@ def _install_exception_hooks() -> None:
     threading.excepthook = lambda arguments: _log_uncaught_exception(arguments.exc_value)
 
 
-def _add_running_command(logger: Any, method_name: str, event: EventDict) -> EventDict:
+def _add_context(logger: Any, method_name: str, event: EventDict) -> EventDict:
+    """Add the command, and the bound variables unless they would bypass a project's mask."""
+    if not project_structlog.may_mask():
+        event = structlog.contextvars.merge_contextvars(logger, method_name, event)
     return standard_logging.running_command_fields() | dict(event)
 
 
-def _write_log_line(
-    renderer: Processor,
-    process: str | None,
-    stream: TextIO | None,
-    logger: Any,
-    method_name: str,
-    event: EventDict,
-) -> str:
-    """Render a log event and write it to the stream, or else to the current `sys.stderr`.
+def _arrange_tracebacks(event: EventDict) -> None:
+    """Put tracebacks where the renderer for terminals expects them."""
+    traceback = event.pop("traceback", None)
+    if traceback:  # Show a command handler's traceback like any other.
+        event["exception"] = traceback
+    if isinstance(event.get("exception"), list):  # of `dict_tracebacks`. Only text fits there.
+        event["exceptions"] = event.pop("exception")
 
-    This takes no lock, because a signal handler may log too.
-    """
-    if process:  # Not a context variable, which other threads would not see.
-        event["process"] = process
-    if isinstance(renderer, ConsoleRenderer):
-        traceback = event.pop("traceback", None)
-        if traceback:  # Show a command handler's traceback like any other.
-            event["exception"] = traceback
-        if isinstance(event.get("exception"), list):  # of `dict_tracebacks`. Only text fits there.
-            event["exceptions"] = event.pop("exception")
+
+def _mask_rendered(line: str) -> str:
+    """Mask the secrets in a line. In JSON, mask each string by itself, so that it stays valid."""
     try:
-        line = str(renderer(logger, method_name, sanitize_log_event(event)))
-    except Exception as error:  # A logging error must not fail a command.
-        line = mask_secrets(f"cannot render a log line: {event.get('event')!r} ({error!r})")
-    for candidate in filter(None, (stream, sys.stderr)):
-        with suppress(Exception):  # A handler may have detached or replaced the stream.
-            candidate.write(f"{line}\n")
-            break
-    return line
+        json.loads(line)
+    except (ValueError, RecursionError):
+        return mask_secrets(line)
+    return _JSON_STRING_PATTERN.sub(_mask_json_string, line)
+
+
+def _mask_json_string(literal: re.Match[str]) -> str:
+    text = json.loads(literal[0])
+    masked = mask_secrets(text)
+    return literal[0] if masked == text else json.dumps(masked)
 
 
 def _log_uncaught_exception(error: BaseException | None) -> None:

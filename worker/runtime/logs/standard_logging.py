@@ -11,7 +11,16 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from contextvars import ContextVar
 from itertools import filterfalse
-from logging import CRITICAL, NOTSET, WARNING, Handler, Logger, LogRecord, StreamHandler
+from logging import (
+    CRITICAL,
+    NOTSET,
+    WARNING,
+    Handler,
+    Logger,
+    LogRecord,
+    NullHandler,
+    StreamHandler,
+)
 from logging.handlers import QueueHandler
 from typing import Any, NamedTuple, TextIO
 
@@ -19,6 +28,9 @@ from typing import Any, NamedTuple, TextIO
 running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
     "running_command", default=None
 )
+
+# The names of the loggers through which a project sends structlog's lines.
+_loggers_of_structlog: set[str] = set()
 
 # No configuration names this logger, so it shows whether one has disabled all existing loggers.
 _canary = logging.getLogger("ddd-component-canary")
@@ -52,16 +64,29 @@ class Forwarder(Handler):
 
     Args:
         write: Takes the name of the level, and the fields of the line.
+        may_be_from_structlog: Tells whether a project's structlog may have made a record.
     """
 
-    def __init__(self, write: Callable[[str, dict[str, Any]], None]) -> None:
+    def __init__(
+        self,
+        write: Callable[[str, dict[str, Any]], None],
+        may_be_from_structlog: Callable[[LogRecord], bool],
+    ) -> None:
         super().__init__()
         self._write = write
+        self._may_be_from_structlog = may_be_from_structlog
 
     def emit(self, record: LogRecord) -> None:
         try:
-            if not _is_printed_by_others(record):
-                self._write(_standard_level_name(record.levelno), _fields_of(record))
+            if _is_printed_by_others(record):
+                return
+            # The project has chosen where such a line goes, and a copy would miss its mask.
+            if self._may_be_from_structlog(record) and _has_other_handlers(record):
+                return
+            fields = _fields_of(record)
+            if self.formatter:  # The project has set it, and it may mask.
+                fields = {"logger": record.name, "event": self.format(record)}
+            self._write(_standard_level_name(record.levelno), fields)
         except Exception:  # A call with wrong arguments must not fail its caller.
             self.handleError(record)
 
@@ -104,6 +129,15 @@ def _is_printed_by_others(record: LogRecord) -> bool:
     return any(map(_prints, logger.handlers))
 
 
+def _has_other_handlers(record: LogRecord) -> bool:
+    logger: Logger | None = logging.getLogger(record.name)
+    while logger:
+        if any(not isinstance(each, Forwarder | NullHandler) for each in logger.handlers):
+            return True
+        logger = logger.parent
+    return False
+
+
 def _prints(handler: Any) -> bool:
     """Tell whether a handler writes where our log goes. One for a file or a tracker does not.
 
@@ -132,12 +166,16 @@ def connect(
     It can be called again, after the project has changed its configuration.
 
     Args:
-        forwarder: Replaces any earlier one.
+        forwarder: Replaces any earlier one, and keeps what the project has set on that.
         level_name: The setting `LOG_LEVEL`.
         project_packages: The top-level packages to which it applies. Others stay at `warning`.
         streams: They replace the standard streams in the project's handlers.
     """
+    project_packages = {*project_packages, *_packages_of(_loggers_of_structlog.copy())}
     root = logging.getLogger()
+    for earlier in root.handlers:
+        if isinstance(earlier, Forwarder):
+            forwarder.filters, forwarder.formatter = earlier.filters, earlier.formatter
     root.handlers = [forwarder, *filterfalse(_gives_way, root.handlers)]
     _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
     _undo_disable_existing_loggers({*_OUR_PACKAGES, *project_packages})
@@ -149,6 +187,21 @@ def connect(
             handler.addFilter(_add_running_command)
             if type(handler) is StreamHandler and (fd := _descriptor_of(handler)) in stream_by_fd:
                 _set_stream(handler, stream_by_fd[fd])
+
+
+def register_logger_of_structlog(name: str, level: int) -> None:
+    """Note that structlog writes to a logger, which makes it the project's, whatever its name."""
+    if name not in _loggers_of_structlog:
+        _loggers_of_structlog.add(name)
+        _set_levels(level, _packages_of([name]))
+
+
+def is_logger_of_structlog(name: str) -> bool:
+    return name in _loggers_of_structlog
+
+
+def _packages_of(logger_names: Iterable[str]) -> set[str]:
+    return {name.partition(".")[0] for name in logger_names} - {"root"}
 
 
 def _undo_disable_existing_loggers(own_packages: set[str]) -> None:
@@ -180,8 +233,11 @@ def _gives_way(handler: Handler) -> bool:
     """
     if isinstance(handler, Forwarder):
         return True
-    has_basic_format = getattr(handler.formatter, "_fmt", None) == logging.BASIC_FORMAT
-    return has_basic_format and _descriptor_of(handler) == _STDERR_FD
+    formatter = handler.formatter
+    if type(formatter) is not logging.Formatter or formatter._fmt != logging.BASIC_FORMAT:
+        return False
+    is_plain = type(handler) is StreamHandler and not handler.filters
+    return is_plain and _descriptor_of(handler) == _STDERR_FD
 
 
 def _descriptor_of(handler: Any) -> int:

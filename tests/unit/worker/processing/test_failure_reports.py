@@ -1,7 +1,7 @@
 """What the log, the row and the outcome say about a failed attempt."""
 
 import json
-from unittest.mock import patch
+from unittest.mock import ANY, patch
 from uuid import uuid4
 
 import pytest
@@ -12,6 +12,7 @@ from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.tables import outbox, retries
+from tests.support import batch_harness
 from tests.support.batch_harness import BatchHarness, Bug, failing, unwritable
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -38,6 +39,9 @@ def test_a_failed_attempt_is_a_warning(harness):
         "correlation_id": received.command_id,
         "attempt": 1,
         "error": "Bug",
+        "file": batch_harness.__file__,
+        "line": ANY,
+        "see": f"python -m worker command {received.command_id}",
         "next_at": row["due_at"].isoformat(),
     }
 
