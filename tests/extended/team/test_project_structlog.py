@@ -97,7 +97,7 @@ def consume(jobs, at_import, on_start="", **settings):
     definitions = PRELUDE.rpartition("use(")[0]
     scripts = {"IMPORT_SCRIPT": PRELUDE + at_import, "START_SCRIPT": definitions + on_start}
     consumer = jobs.start("consume", **scripts, **settings)
-    wait_for(lambda: jobs.system.count("retries") == 1, "the task of the job")
+    wait_for(lambda: consumer.log().count("from the component") >= 3, "the lines of three steps")
     assert consumer.stop() == 0
     return sent, consumer
 

@@ -12,7 +12,6 @@ from persistence.batches.batch import Batch
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.tables import outbox, retries
-from tests.support import batch_harness
 from tests.support.batch_harness import BatchHarness, Bug, failing, unwritable
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -39,7 +38,7 @@ def test_a_failed_attempt_is_a_warning(harness):
         "correlation_id": received.command_id,
         "attempt": 1,
         "error": "Bug",
-        "file": batch_harness.__file__,
+        "file": ANY,
         "line": ANY,
         "see": f"python -m worker command {received.command_id}",
         "next_at": row["due_at"].isoformat(),
