@@ -69,11 +69,11 @@ class AttemptLog:
             case AttemptFailed() as failure if state == results.RETRYING:
                 self._write_failure_before_retry(attempt, failure)
             case AttemptFailed() as failure:
-                event = "task attempt failed, task given up"
-                log.error(**self._failure_line(attempt, event, failure))
+                fields = _error_fields(attempt, failure)
+                log.error(**self._line(attempt, "task attempt failed, task given up", **fields))
 
     def _write_failure_before_retry(self, attempt: FinishedAttempt, failure: AttemptFailed) -> None:
-        line = self._failure_line(attempt, "task attempt failed", failure)
+        line = self._line(attempt, "task attempt failed", **_error_fields(attempt, failure))
         traceback = failure.traceback if IS_STARTED_BY_DEV else failure.loggable_traceback
         key = attempt.task.type, failure.error_name
         now = monotonic()
@@ -84,16 +84,15 @@ class AttemptLog:
         self._warned_at[key] = now
         log.warning(**line, traceback=traceback, similar=self._failures_since_warning.pop(key, 0))
 
-    def _failure_line(
-        self, attempt: FinishedAttempt, event: str, failure: AttemptFailed
-    ) -> LogLineFields:
-        pointers = pointers_to_error(failure.error, attempt.task.command_id)
-        return self._line(attempt, event, error=failure.error_name, **pointers)
-
     def _line(self, attempt: FinishedAttempt, event: str, **fields: object) -> LogLineFields:
         message = message_from_stored_command(attempt.task.message)
         item = DecodedMessage(message, CommandID(attempt.task.command_id), "")
         return command_log_line(self._component, item, event, **fields)
+
+
+def _error_fields(attempt: FinishedAttempt, failure: AttemptFailed) -> LogLineFields:
+    pointers = pointers_to_error(failure.error, attempt.task.command_id)
+    return {"error": failure.error_name, **pointers}
 
 
 class TaskReporter:
