@@ -53,7 +53,7 @@ def _revoke_defaults(connection: sa.Connection) -> None:
     connection.exec_driver_sql(_REVOKE_DEFAULTS)
 
 
-def write_revocation(ctx: MigrationContext, **_: Any) -> None:
+def write_revocation(ctx: MigrationContext, *_: Any, **__: Any) -> None:
     """End a migration's SQL script with the same step. Alembic passes `ctx` by its name."""
     if ctx.as_sql and ctx.dialect.name == "postgresql":
         ctx.execute(_REVOKE_DEFAULTS)
