@@ -106,6 +106,9 @@ inbox = _table_with_component_primary_key(
     #: The aggregate that has this row in its history.
     sa.Column("subject_type", exact_text_type()),
     sa.Column("subject_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
+    #: For a foreign event, its version and a hash of its body, which detect a reused `message_id`.
+    # It may be NULL in old rows.
+    sa.Column("event_digest", sa.Text),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
     # The oldest rows may all be those of deadlines, which the purge must not read.

@@ -17,7 +17,7 @@ from persistence.engine.queries import ColumnInListCondition, select_filtered_by
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
-from persistence.waiting.encoding import holds_run
+from persistence.waiting.encoding import holds_foreign_event, holds_run
 
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
@@ -154,6 +154,16 @@ class DeadLetterStore(InsertBuffer):
         parameters = {"ids": list(command_ids)}
         return {row.command_id for row in self._transaction.read(query, parameters)}
 
+    def lock_events(self, command_ids: Iterable[UUID], max_bytes: int) -> list[DeadLetterView]:
+        """Lock the foreign events with these ids, except larger ones and those being replayed."""
+        parameters = {
+            "component": self._component_name,
+            "ids": list(command_ids),
+            "max_bytes": max_bytes,
+        }
+        rows = self._transaction.read(_LOCK_EVENTS, parameters)
+        return [dead_letter_view_from_row(row) for row in rows]
+
     def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
         conditions = (
             without_index(_dead_letter_columns.component) == self._component_name,
@@ -170,6 +180,16 @@ class DeadLetterStore(InsertBuffer):
 
 
 _dead_letter_columns = dead_letters.c
+_LOCK_EVENTS = (
+    select(dead_letters)
+    .where(
+        ColumnInListCondition(_dead_letter_columns.command_id),
+        without_index(_dead_letter_columns.component) == bindparam("component"),
+        _dead_letter_columns.body_bytes <= bindparam("max_bytes"),
+        holds_foreign_event(_dead_letter_columns.properties),
+    )
+    .with_for_update(skip_locked=True)
+)
 _WITHOUT_FINGERPRINT = (
     select_filtered_by_component(
         dead_letters,

@@ -117,11 +117,11 @@ class CommandReader:
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
         """Return the inbox entry of a command without its outcome, or None if there is none."""
-        query = select(inbox.c.command_id, inbox.c.digest, inbox.c.status, inbox.c.attempt).where(
+        query = select(*inbox.c["command_id", "digest", "status", "attempt", "event_digest"]).where(
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         rows = self._database.read_by_index(query)
-        return InboxEntry(*rows[0]) if rows else None
+        return InboxEntry(**rows[0]._asdict()) if rows else None
 
     def newest(self, limit: int) -> list[HistoryRow]:
         """Return the latest commands, the newest first."""

@@ -29,6 +29,7 @@ class InboxEntry(NamedTuple):
 
     `Inbox.read` leaves out the details and the outcome, which can be large; `Inbox.outcome`
     returns the latter. `subject` is the aggregate in whose history the command appears.
+    Only the command of a foreign event has an `event_digest`.
     """
 
     command_id: UUID
@@ -39,6 +40,7 @@ class InboxEntry(NamedTuple):
     type: str = ""
     subject: Subject | None = None
     details: Details = NO_DETAILS
+    event_digest: str | None = None
 
 
 class Inbox:
@@ -78,10 +80,11 @@ class Inbox:
         return {row.command_id for row in rows if row.status is None}
 
     def _cache_entries_from_rows(self, rows: Iterable[Any]) -> None:
-        for command_id, digest, status, attempt, subject_type, subject_id in rows:
+        for command_id, digest, status, attempt, subject_type, subject_id, event_digest in rows:
             subject = None if subject_id is None else Subject(subject_type, subject_id)
-            entry = InboxEntry(command_id, digest, status, attempt, subject=subject)
-            self._entries[command_id] = entry
+            self._entries[command_id] = InboxEntry(
+                command_id, digest, status, attempt, subject=subject, event_digest=event_digest
+            )
             self._state_when_read[command_id] = status, attempt
 
     def get(self, command_id: UUID | None) -> InboxEntry | None:
@@ -103,6 +106,10 @@ class Inbox:
         return outcome
 
     def record(self, entry: InboxEntry) -> None:
+        """Add or replace an entry. It keeps the hash of its event, which later attempts lack."""
+        earlier = self._entries.get(entry.command_id)
+        if earlier and earlier.event_digest and not entry.event_digest:
+            entry = entry._replace(event_digest=earlier.event_digest)
         self._recorded.add(entry.command_id)
         self._entries[entry.command_id] = entry
 
@@ -173,8 +180,11 @@ class Inbox:
                 "type": type_,
                 "subject_type": subject and subject.type,
                 "subject_id": subject and subject.id,
+                "event_digest": event,
             }
-            for command_id, digest, status, attempt, outcome, type_, subject, details in entries
+            for command_id, digest, status, attempt, outcome, type_, subject, details, event in (
+                entries
+            )
         ]
 
 
@@ -189,8 +199,8 @@ _SELECT_COMMAND_OUTCOME = select(inbox.c.outcome).where(
     without_index(inbox.c.status) == bindparam("status"),
 )
 _inbox_entry_columns = [
-    inbox.c[name]
-    for name in ("command_id", "digest", "status", "attempt", "subject_type", "subject_id")
+    *inbox.c["command_id", "digest", "status", "attempt"],
+    *inbox.c["subject_type", "subject_id", "event_digest"],
 ]
 _SELECT_INBOX_ENTRIES_BY_ID = select(*_inbox_entry_columns).where(IS_LISTED_ENTRY)
 

@@ -48,7 +48,7 @@ def test_an_event_that_arrives_twice_takes_effect_once(either_system):
         channel.exchange_declare(exchange, "fanout", auto_delete=True)
         consumer = system.work(AGGREGATES=with_subscriptions.__name__, CARRIER_EXCHANGE=exchange)
         consumer.wait_for_log(READING)
-        events = [("1", "Brno"), ("1", "Linz"), ("2", ""), ("3", 7), ("3", 7), ("4", "Graz")]
+        events = [("1", "Brno"), ("1", "Brno"), ("2", ""), ("3", 7), ("3", 7), ("4", "Graz")]
         for message_id, place in events:
             properties = pika.BasicProperties(type="parcel.Scanned", message_id=message_id)
             body = json.dumps({"parcel": 5, "place": place, "driver": "unknown"})

@@ -1,7 +1,8 @@
 """Journeys that both commands and foreign events extend.
 
 It subscribes to three exchanges, whose names begin with `COMPONENT_NAME`. Things are part of it, so
-that commands for another table can be sent.
+that commands for another table can be sent. The variables `MENDED` and `ID_IS_PLACE` make it a
+later release.
 """
 
 import os
@@ -83,7 +84,7 @@ class ArrivedInTown:
 def arrived(event: Arrived) -> Visit | LookUp:
     if event.place == "kills-function":
         os.kill(os.getpid(), signal.SIGKILL)
-    if event.place == "raises":
+    if event.place == "raises" and "MENDED" not in os.environ:
         raise LookupError("no such place")
     if event.place == "unknown":
         return LookUp(journey_id=event.journey)
@@ -98,11 +99,13 @@ def departed(event: Arrived) -> Visit:
     return Visit(journey_id=event.journey, place=f"from-{event.place}")
 
 
+_ID_OF_ARRIVALS = (lambda event: event.place) if "ID_IS_PLACE" in os.environ else None
+
 JOURNEY = Aggregate(name="journey", handler=JourneyHandler)
 AGGREGATES = (JOURNEY, *things.AGGREGATES)
 TASK_HANDLERS = (Maps,)
 SUBSCRIPTIONS = (
-    Subscription(f"{_PREFIX}.fanout", "trip.Arrived", arrived),
+    Subscription(f"{_PREFIX}.fanout", "trip.Arrived", arrived, id=_ID_OF_ARRIVALS),
     Subscription(f"{_PREFIX}.fanout", "trip.Arrived", arrived_in_town, version=2),
     Subscription(f"{_PREFIX}.direct", "trip.Arrived", arrived, id=lambda event: event.place),
     Subscription(f"{_PREFIX}.topic", "trip.Departed", departed),

@@ -36,6 +36,15 @@ def channel(amqp_url):
         yield channel
 
 
+def project_settings(system, exchange):
+    return {
+        "AGGREGATES": "with_payments",
+        "PYTHONPATH": str(system.folder),
+        "ORDER_EXCHANGE": exchange,
+        "KEYS_FILE": str(Path(system.folder, "keys")),
+    }
+
+
 def stored_tasks(system):
     rows = system.query("SELECT command_id FROM retries WHERE task_type IS NOT NULL")
     return {str(command_id) for (command_id,) in rows}
@@ -43,14 +52,9 @@ def stored_tasks(system):
 
 @pytest.mark.parametrize("is_rolled_back", [False, True])
 def test_a_repeat_adds_nothing_and_a_task_keeps_its_id(system, channel, old, is_rolled_back):
-    exchange, keys = f"orders.{uuid4()}", Path(system.folder, "keys")
+    exchange = f"orders.{uuid4()}"
     channel.exchange_declare(exchange, "fanout", auto_delete=True)
-    project = {
-        "AGGREGATES": "with_payments",
-        "PYTHONPATH": str(system.folder),
-        "ORDER_EXCHANGE": exchange,
-        "KEYS_FILE": str(keys),
-    }
+    project = project_settings(system, exchange)
     releases = (old, ROOT, old) if is_rolled_back else (old, ROOT)
     tasks = set()
     for newest, release in enumerate(releases):
@@ -72,5 +76,22 @@ def test_a_repeat_adds_nothing_and_a_task_keeps_its_id(system, channel, old, is_
 
     system.start("tasks", root=releases[-1], **project)
     wait_for(lambda: not stored_tasks(system), "the end of the tasks")
-    assert sorted(keys.read_text().split()) == sorted(tasks)
+    assert sorted(Path(project["KEYS_FILE"]).read_text().split()) == sorted(tasks)
     assert system.count("dead_letters") == 0
+
+
+def test_an_event_whose_body_the_inbox_does_not_know_is_a_repeat(system, channel, old):
+    exchange = f"orders.{uuid4()}"
+    channel.exchange_declare(exchange, "fanout", auto_delete=True)
+    project = project_settings(system, exchange)
+    for release, events in ((old, [("1", 1)]), (ROOT, [("1", 2), ("2", 3)])):
+        consumer = system.start("consume", root=release, **project)
+        consumer.wait_for_log(READING)
+        count = len(stored_tasks(system)) + 1
+        for message_id, number in events:
+            properties = pika.BasicProperties(type="order.Shipped", message_id=message_id)
+            channel.basic_publish(exchange, "", json.dumps({"number": number}), properties)
+        wait_for(lambda count=count: len(stored_tasks(system)) >= count, "the new task")
+        assert consumer.stop() == 0
+
+    assert (len(stored_tasks(system)), system.count("dead_letters")) == (2, 0)

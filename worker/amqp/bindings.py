@@ -50,7 +50,6 @@ class BindingRenewer:
 
     Attributes:
         refusals: The broker's latest refusal of each binding that could not be created.
-        has_tried_all: Whether the broker has confirmed or refused each binding at least once.
     """
 
     def __init__(self, broker: Broker, queue: str, bindings: Iterable[Binding]) -> None:
@@ -61,7 +60,6 @@ class BindingRenewer:
         self._is_waiting_for_broker = False
         self._is_bound = False  # whether the broker has confirmed the present binding
         self.refusals: dict[Binding, BrokerUnavailable] = {}
-        self.has_tried_all = False
 
     def renew(self) -> None:
         """Begin to create all bindings, one after the other, unless that is still going on."""
@@ -71,10 +69,7 @@ class BindingRenewer:
 
     def _bind_next(self) -> None:
         self._is_waiting_for_broker = False
-        if not self._broker.is_open:
-            return
-        if not self._remaining:
-            self.has_tried_all = True
+        if not (self._broker.is_open and self._remaining):
             return
         binding = self._remaining.pop()
         self._is_bound = False

@@ -20,10 +20,7 @@ from persistence.schema.number_check import (
     install_number_column_check,
 )
 from worker.amqp import topology
-from worker.amqp.bindings import Binding
-from worker.amqp.broker import Broker
-from worker.amqp.declarations import shard_exchange, subscription_queue_declaration
-from worker.amqp.topology import declare_subscription_queue
+from worker.amqp.declarations import shard_exchange
 from worker.cli.errors import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database, start_project
 from worker.composition import compose, import_definition
@@ -39,7 +36,6 @@ from worker.runtime.exceptions import (
     EventLoopBlocked,
     SettingsError,
     TaskThreadsStuck,
-    TopologyMismatch,
 )
 from worker.runtime.garbage import start_garbage_collection
 from worker.runtime.health import Health, require_schema
@@ -135,22 +131,9 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
         if exchange := shard_exchange(settings):  # The consumer binds to it.
             topology.declare_one(broker, settings, exchange)
         if definition.bindings:
-            _declare_subscriptions(broker, settings, definition.bindings)
-
-
-def _declare_subscriptions(broker: Broker, settings: Settings, bindings: Sequence[Binding]) -> None:
-    """Declare and bind the queue of subscriptions, so that it collects events from now on.
-
-    Problems are only logged: they must not stop commands, and the active consumer tries again.
-    """
-    queue = subscription_queue_declaration(settings.component_name)
-    try:
-        obstacles = declare_subscription_queue(broker, settings, queue, bindings)
-    except (BrokerUnavailable, TopologyMismatch) as error:
-        log.error("cannot declare the queue of subscriptions", error=str(error))
-        return
-    for binding, obstacle in obstacles.items():
-        log.warning(f"a subscribed exchange is {obstacle}", **binding._asdict())
+            obstacles = topology.try_to_bind_subscriptions(broker, settings, definition.bindings)
+            for binding, obstacle in obstacles.items():
+                log.warning(f"a subscribed exchange is {obstacle}", **binding._asdict())
 
 
 def run_consumer(**supervisor_options: Any) -> None:

@@ -16,7 +16,7 @@ from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
 from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
-from worker.amqp.topology import TopologyDeclarer
+from worker.amqp.topology import TopologyDeclarer, try_to_bind_subscriptions
 from worker.component import Component
 from worker.consumer.arrivals import Arrivals
 from worker.consumer.batcher import Batcher
@@ -206,7 +206,7 @@ class Consumer:
     ) -> None:
         """Wait for commands and run them in batches, in a loop, until a stop is requested."""
         self._health.set_serving(True)
-        is_announced = self._announce_if_bound()
+        log.info("consuming", queue=self._settings.command_queue)
         while not self._stop:
             listener.read()
             self._wait_for_work(broker, intake, batcher)
@@ -215,7 +215,6 @@ class Consumer:
                 self._run_event_batches(scheduler)
             self._run_batch(self._dead_letter_queue)
             self._set_not_ready_if_tables_locked(batcher)
-            is_announced = is_announced or self._announce_if_bound()
         self._health.set_serving(False)
 
     def _run_event_batches(self, scheduler: Scheduler) -> None:
@@ -230,16 +229,6 @@ class Consumer:
             while reader.is_urgent:
                 self._pause.wait_for_data(min(reader.seconds_until_work, URGENT_POLL_SECONDS))
                 self._run_batch(reader)
-
-    def _announce_if_bound(self) -> bool:
-        """Log that this consumer works, unless its bindings are still being made. Tell which.
-
-        Publishers may begin at this line, and an event that finds no binding is lost.
-        """
-        if any(reader.awaits_bindings for reader in self._readers):
-            return False
-        log.info("consuming", queue=self._settings.command_queue)
-        return True
 
     def _run_batch(self, source: BatchSource) -> bool:
         """Run the next batch of commands, events or dead letters; tell whether any was settled.
@@ -364,12 +353,22 @@ class Consumer:
     # Connections, and the objects that last as long as one subscription
 
     def _connect_and_declare(self) -> Broker:
+        """Connect, and bind first: publishers may begin as soon as this process is ready."""
+        bindings = self._component.definition.bindings
+        if bindings and self._settings.declare:
+            # If that queue does not answer, only this connection is lost, and commands go on.
+            with self._connect("bindings") as binder:
+                self._declare(binder)
+                try_to_bind_subscriptions(binder, self._settings, bindings)
         broker = self._connect("consumer")
         with broker.close_on_error():
-            claim_queues(broker, self._settings, self._component.definition.bindings)
-            self._topology.declare(broker)
+            self._declare(broker)
         self._is_after_broker_outage = self._retry_broker.seconds > 0
         return broker
+
+    def _declare(self, broker: Broker) -> None:
+        claim_queues(broker, self._settings, self._component.definition.bindings)
+        self._topology.declare(broker)
 
     def _connect(self, role: str, beside: Broker | None = None) -> Broker:
         settings = self._settings

@@ -46,7 +46,6 @@ class ForeignQueue:
     """
 
     loss_event = "cannot read a foreign queue"
-    awaits_bindings = False
 
     def __init__(
         self, component: Component, name: str, activity: Activity, outage: DatabaseOutage

@@ -42,10 +42,6 @@ class EventQueue(Protocol):
     name: str
     loss_event: str  # the log event for a queue that cannot be read
 
-    @property
-    def awaits_bindings(self) -> bool:
-        """Whether the first round of bindings on the present connection has yet to end."""
-
     def begin(self) -> None:
         """Note that this consumer has become the active one."""
 
@@ -104,14 +100,12 @@ class QueueReader:
             loss_event=queue.loss_event,
             on_loss=self._drop_connection,
         )
-        # These three last as long as one connection.
+        # These two last as long as one connection.
         self._intake: EventIntake | None = None
         self._batcher: Batcher | None = None
-        self._is_announced = False
         self._retry_batch_at = 0.0
         self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
         self._logged_refusals = LoggedErrors()
-        self._has_lost_connection = False
         queue.begin()
 
     @property
@@ -126,11 +120,6 @@ class QueueReader:
     def unacknowledged_bytes(self) -> int:
         """The approximate memory that the delivered events occupy."""
         return 0 if self._intake is None else self._intake.unacknowledged_bytes
-
-    @property
-    def awaits_bindings(self) -> bool:
-        """True until the first round of bindings has ended, or its connection has."""
-        return self._queue.awaits_bindings and not self._has_lost_connection
 
     @property
     def is_urgent(self) -> bool:
@@ -198,8 +187,6 @@ class QueueReader:
     def _drop_connection(self) -> None:
         self._intake = None
         self._batcher = None
-        self._is_announced = False
-        self._has_lost_connection = True
         self._queue.forget_connection()
         self._connection.drop()
 
@@ -217,19 +204,13 @@ class QueueReader:
             self._subscribe_if_free(broker)
         if self._intake is not None:
             self._intake.read_arrived(self._settings.batch_size)
-        if not self._queue.awaits_bindings:
-            self._announce_reading_once()
-
-    def _announce_reading_once(self) -> None:
-        if self._intake is not None and not self._is_announced:
-            self._is_announced = True
-            log.info("reading subscribed events", queue=self._queue.name)
 
     def _subscribe_if_free(self, broker: Broker) -> None:
         self._intake = self._queue.subscribe_if_free(broker)
         if self._intake is not None:
             self._batcher = self._create_batcher(self._intake)
             self._connection.forget_losses()
+            log.info("reading subscribed events", queue=self._queue.name)
 
     def _run_batch(self, batcher: Batcher) -> BatchResult:
         """Run the next batch. Raise a `PersistenceError` only if commands would meet it too."""
@@ -262,10 +243,6 @@ class OwnQueue:
         self._setup: _QueueSetup | None = None
         self._is_active = False
         self.name = self._declaration.name
-
-    @property
-    def awaits_bindings(self) -> bool:
-        return self._setup.awaits_bindings if self._setup else self._settings.declare
 
     @property
     def refused_bindings(self) -> set[Binding] | None:
@@ -317,10 +294,6 @@ class _QueueSetup:
     @property
     def refused_bindings(self) -> set[Binding]:
         return set(self._renewer.refusals)
-
-    @property
-    def awaits_bindings(self) -> bool:
-        return self._settings.declare and not self._renewer.has_tried_all
 
     def renew_bindings_if_due(self) -> None:
         if self._settings.declare and monotonic() >= self._renew_at:

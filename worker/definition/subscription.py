@@ -95,7 +95,8 @@ class Subscription:
     **Versions.** To read two versions, list two subscriptions with the same exchange and name. The
     `command_id` is derived from the exchange, the name and the text form of the event's id, and not
     from `key` or `version`. So if a publisher sends one event in both shapes with one id, the shape
-    that arrives first takes effect.
+    that arrives first takes effect. A version below one that you read is ignored. Any other becomes
+    a dead letter, unless its `message_id` has just come in a version that you read.
 
     **Order.** There is no order between an event and a message in the command queue. Later events
     do not wait for one that has become a dead letter.
@@ -114,10 +115,11 @@ class Subscription:
         version: The value of the header `schema-version` that is read. An absent header means 1.
             `None` reads any version that no subscription with the same name reads, also one such as
             `v1`.
-        id: Takes the event and returns its id. By default, that is the `message_id`. If several
-            publishers number their events each on its own, include the publisher. An event that
-            cannot be read gets no id from this function, so each copy becomes a dead letter. For
-            events without an id, pass or return `NO_ID`.
+        id: Takes the event and returns its id. By default, that is the `message_id`, and
+            another body under a known one becomes a dead letter. If several publishers number their
+            events each on its own, include the publisher. An event that cannot be read gets no id
+            from this function, so each copy becomes a dead letter. For events without an id, pass
+            or return `NO_ID`.
         key: The key of the binding, by default the name. An event whose routing key fits it as a
             topic pattern, such as `order.paid.*`, matches too.
         event_class: The dataclass that `function` takes.

@@ -17,6 +17,7 @@ from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage
+from worker.processing.event_repeats import event_digest
 from worker.processing.headers import read_schema_version
 from worker.relay.unsendable import is_outgoing
 from worker.runtime.exceptions import NotReplayable
@@ -113,7 +114,12 @@ def _with_corrected_event(
         raise NotReplayable(
             "The subscription's function returns no command for this body, or another shard's."
         )
-    return new_letter, decoded
+    # A repeat of the event has the body that its publisher sent.
+    original = stored_foreign_event(letter)
+    assert original is not None
+    assert decoded.event is not None
+    source = decoded.event._replace(digest=event_digest(original))
+    return new_letter, decoded._replace(event=source)
 
 
 def _corrected_command_properties(letter: DeadLetterView, new_command_id: str) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from dataclasses import asdict
 from hashlib import sha256
 
-from persistence.dead_letters.store import DeadLetterView
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REUSED_ID, DeadLetterView
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
@@ -15,6 +15,7 @@ from worker.amqp.foreign_events import published_type
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
+from worker.processing.event_repeats import REUSED_EVENT_ID_REASON, reuses_id
 from worker.processing.translation import EventFate, EventTranslator, find_subscription
 from worker.runtime.exceptions import NotReplayable
 
@@ -98,11 +99,16 @@ def why_event_needs_no_replay(
         letter: The dead letter of the event.
         decoded: The result of `translate_for_replay`.
         entry: The inbox entry that has the id of the resulting command.
+
+    Raises:
+        NotReplayable: Another event has taken its id.
     """
     if decoded.command is None:
         return NO_COMMAND_REASON
     if entry is None or _is_entry_of_dead_event(entry, letter, decoded):
         return None
+    if reuses_id(decoded.event, entry):
+        raise NotReplayable(REUSED_EVENT_ID_REASON)
     state = _COMMAND_STATE_TEXT_BY_INBOX_STATUS[entry.status]
     return f"Its event is a duplicate. The command {entry.command_id} {state}."
 
@@ -112,6 +118,8 @@ def _is_entry_of_dead_event(
 ) -> bool:
     """Tell whether an inbox entry records the failure of this event, and not of its command."""
     if entry.status != FAILED or entry.digest == decoded.digest:
+        return False
+    if letter.kind == DEAD_LETTER_KIND_REUSED_ID:  # The entry is that of the earlier event.
         return False
     return entry.command_id == letter.command_id or entry.digest == sha256(letter.body).hexdigest()
 

@@ -126,16 +126,15 @@ def preview_replay(
             decoded = decode_for_replay(component, letter)
             if decoded and future_date(component, letter, decoded):
                 dated += 1
+            is_event = stored_foreign_event(letter) is not None
+            if decoded and is_event and (drop_reason := events.replay(letter, decoded)):
+                drop_reasons[letter.id] = drop_reason
         except NotReplayable as error:
             skip_reasons[letter.id] = str(error)
             continue
         del skip_reasons[letter.id]
         if decoded and isinstance(decoded.error, NotDecoded):
             unvalidated += 1
-        if decoded is None or stored_foreign_event(letter) is None:
-            continue
-        if drop_reason := events.replay(letter, decoded):
-            drop_reasons[letter.id] = drop_reason
     return ReplayPreview(
         readable=len(set(ids)) - len(skip_reasons) - len(drop_reasons),
         left=skip_reasons,
@@ -161,8 +160,9 @@ class _EventReplaySimulation:
         entry = self._simulated_entries.get(command_id) or self._commands.inbox_entry(command_id)
         drop_reason = why_event_needs_no_replay(letter, decoded, entry)
         if drop_reason is None:
+            event_digest = decoded.event.digest if decoded.event else None
             self._simulated_entries[command_id] = InboxEntry(
-                command_id, decoded.digest, RETRYING, 1
+                command_id, decoded.digest, RETRYING, 1, event_digest=event_digest
             )
         return drop_reason
 

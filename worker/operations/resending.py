@@ -92,11 +92,11 @@ class DeadLetterResender:
             for letter_id, (letter, decoded) in prepared.items():
                 key = keys[letter.id]
                 due_at = heads[key].last_date if key in heads else now
-                if drop_reason := _why_letter_is_dropped(batch, letter, decoded):
-                    drop_reasons[letter_id] = drop_reason
-                    sent[letter_id] = None
-                    continue
                 try:
+                    if drop_reason := _why_letter_is_dropped(batch, letter, decoded):
+                        drop_reasons[letter_id] = drop_reason
+                        sent[letter_id] = None
+                        continue
                     date = future_date(self.component, letter, decoded) if decoded else None
                     sent[letter_id] = self._store_as_waiting_or_in_outbox(
                         batch, letter, decoded, key, due_at, date
@@ -150,7 +150,9 @@ class DeadLetterResender:
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(batch, letter, decoded)
         subject = Recorder(batch, self.component).subject_of(decoded)
-        batch.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
+        type_ = decoded.message.type or ""
+        event_digest = decoded.event.digest if decoded.event else None
+        batch.inbox.record(entry._replace(type=type_, subject=subject, event_digest=event_digest))
         # The task of a foreign event goes to the consumer, which gives it an id of its own.
         is_task = is_task_letter(self.component, letter)
         first_counted = entry.attempt if is_task or date else entry.attempt - self.used_attempts

@@ -32,7 +32,7 @@ from typing import NamedTuple
 from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import Command, Task
-from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REUSED_ID, DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.engine.errors import PersistenceError, StaleSession, TransactionConflict
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
@@ -45,6 +45,7 @@ from worker.processing.decoding import (
     DecodedMessage,
     may_be_known_to_another_release,
 )
+from worker.processing.event_repeats import REUSED_EVENT_ID_REASON, reuses_id
 from worker.processing.failure_texts import describe_failed_attempt, masked_error_class_and_message
 from worker.processing.headers import (
     read_delivery_time,
@@ -291,12 +292,14 @@ def _decide_if_duplicate_or_forbidden(
 def _decide_for_known_id(item: DecodedMessage, entry: InboxEntry) -> Decision:
     """Decide whether a command whose id the inbox knows is a duplicate, or fails."""
     if isinstance(item.message.origin, FromEvent):
-        return Duplicate()  # whatever its content: the same event may be translated differently
+        if reuses_id(item.event, entry):
+            return Fail(DEAD_LETTER_KIND_REUSED_ID, REUSED_EVENT_ID_REASON)
+        return Duplicate()  # whatever its command: the same event may be translated differently
     is_same_content = older_releases.message_matches_stored_digest(item, entry.digest)
     if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
         return fail_as_invalid(item.error)
     if not is_same_content:
-        return Fail("command-id-reused", "Another command had this command_id before.")
+        return Fail(DEAD_LETTER_KIND_REUSED_ID, "Another command had this command_id before.")
     return Duplicate()
 
 

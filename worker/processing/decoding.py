@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
+from uuid import UUID
 
 from domain.ids import AggregateId
 from domain.messages import Command, CommandID
@@ -38,6 +39,22 @@ _EVENT_BODY_PREFIX_PATTERN = re.compile(
 )
 
 
+class SourceEvent(NamedTuple):
+    """A foreign event that was translated, or that has failed to be.
+
+    Attributes:
+        message: The event, as its dead letter would hold it.
+        digest: Its version, and the hash of its body.
+        has_default_id: Its id is derived from the `message_id`, which a sender may reuse.
+        stand_in_id: With a function `id`, the id of its dead letter if that function gives none.
+    """
+
+    message: ReceivedMessage
+    digest: str
+    has_default_id: bool
+    stand_in_id: UUID | None
+
+
 class DecodedMessage(NamedTuple):
     """A received message with its decoded command or decoding error; with neither, a stray event.
 
@@ -53,6 +70,7 @@ class DecodedMessage(NamedTuple):
         row: Its row, if it came from the table of waiting commands.
         incoming: Its row, if an application has sent it in a transaction.
         has_random_id: It is a foreign event with `NO_ID`, so a repeat would not be recognized.
+        event: The foreign event from which it was just made. A waiting command has none.
     """
 
     message: ReceivedMessage
@@ -65,6 +83,7 @@ class DecodedMessage(NamedTuple):
     row: WaitingCommand | None = None
     incoming: IncomingRow | None = None
     has_random_id: bool = False
+    event: SourceEvent | None = None
 
     @property
     def is_event(self) -> bool:

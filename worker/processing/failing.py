@@ -3,7 +3,7 @@
 from domain.exceptions import DomainError
 from domain.plain_errors import rejection_code
 from persistence.batches.batch import Batch
-from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_REUSED_ID
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
@@ -69,6 +69,9 @@ class Failures:
 
     def fail(self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail) -> CommandResult:
         """Make a dead letter of a command that gets no further attempt."""
+        if item.event and decision.kind == DEAD_LETTER_KIND_REUSED_ID:
+            # Only the event can be translated again, with another id.
+            item = item._replace(message=item.event.message, command=None)
         error = _error_to_report(decision)
         if error is not None:
             self._failure_log.add_error(item, error, self._current_attempt(item), is_last=True)

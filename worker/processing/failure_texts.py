@@ -145,7 +145,7 @@ def build_dead_letter(
         kind=kind,
         reason=reason,
         command=message.to_stored_command(**delay),
-        command_id=item.command_id,
+        command_id=item.command_id or (item.event.stand_in_id if item.event else None),
         type=message.type,
         errors=dict(errors or {}),
         attempts=list(attempts),

@@ -251,8 +251,11 @@ class Recorder:
         if type(item.command) in self._service_commands:
             self._batch.inbox.order_by_time(command_id)
         type_ = item.message.type or ""
+        event_digest = item.event.digest if item.event else None
         self._batch.inbox.record(
-            InboxEntry(command_id, digest, status, number, outcome, type_, subject, details)
+            InboxEntry(
+                command_id, digest, status, number, outcome, type_, subject, details, event_digest
+            )
         )
         return status
 

@@ -16,7 +16,7 @@ from persistence.batches.batch import Batch
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.batches.service_segment import ServiceSegment
-from persistence.inbox.results import RETRYING, CommandResult
+from persistence.inbox.results import DEAD, DUPLICATE, RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
@@ -30,6 +30,7 @@ from worker.processing.decisions import (
     decide_command,
 )
 from worker.processing.decoding import DecodedMessage, MessageBatch
+from worker.processing.event_repeats import delete_letters_of_repeats, replaces_failed_event
 from worker.processing.failing import Failures
 from worker.processing.locks.busy_rows import wait_for_busy_row, watch_holders
 from worker.processing.locks.lock_policy import (
@@ -43,7 +44,6 @@ from worker.processing.recorder import Observer, Recorder
 from worker.processing.repetition import Plan, Planner, Segmenter
 from worker.processing.running import Runner
 from worker.processing.settlement import Settlement
-from worker.processing.translation import replaces_failed_event
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.processing.waiting import Waits
 from worker.runtime.activity import Activity, CommandDetails
@@ -288,6 +288,8 @@ class BatchTransaction:
         batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
         with settled.settlement.runner.checking_follow_up_ids():
             batch.write()
+        if self._component.definition.subscriptions:
+            delete_letters_of_repeats(batch.dead_letters, _new_commands(result))
         if settled.settlement.waits.met_lock:
             self._shared.activity.note_lock_wait(settled.locked_at)
         return settled._replace(result=replace(result, next_due_at=batch.waiting.next_due_at))
@@ -524,6 +526,13 @@ def _build_result(
         left_to_other_shards=settlement.runner.left_to_other_shards,
         waited_seconds=waited_seconds,
     )
+
+
+def _new_commands(result: BatchResult) -> MessageBatch:
+    """Return the valid commands that have got an inbox entry of their own."""
+    return [
+        item for item, ending in result.settled if item.command and ending not in (DUPLICATE, DEAD)
+    ]
 
 
 def _build_context(component: Component, now: datetime) -> BatchContext:

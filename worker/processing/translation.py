@@ -3,25 +3,21 @@
 The command gets a message of its own, like a follow-up. From then on, it is treated like any other.
 """
 
-from collections import Counter
+from collections import Counter, OrderedDict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import StrEnum
 from hashlib import sha256
+from time import monotonic
 from typing import Any
 from uuid import UUID, uuid4
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
-from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REJECTED
-from persistence.inbox.results import FAILED
-from persistence.inbox.store import Inbox, InboxEntry
 from persistence.waiting.kinds import FromEvent
-from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
-from schemas.json_body import parse_json_body
 from worker.amqp.bindings import fits_topic_pattern
 from worker.amqp.foreign_events import envelope_of, published_type, raw_message_of, with_type
-from worker.amqp.wire import ReceivedMessage
+from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.definition.subscription import NO_ID, NO_ID_ON_SHARDS, Subscription
 from worker.processing import ownership
@@ -31,12 +27,16 @@ from worker.processing.decoding import (
     FAILURE_KIND_UNKNOWN_TYPE,
     DecodedMessage,
 )
+from worker.processing.event_repeats import describe_source
 from worker.processing.failure_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
+# The versions of one event follow each other within this time, and within so many events.
+MAX_SECONDS_BETWEEN_VERSIONS = 60.0
+MAX_EVENTS_BETWEEN_VERSIONS = 10_000
 
 _USE_NO_ID = (
     "If there is no id, use `NO_ID`. Never use a hash of the body: equal messages would be dropped."
@@ -83,6 +83,7 @@ class EventTranslator:
         exchanges = {each.exchange for each in subscriptions if not each.queue}
         self._matchers = {exchange: Matcher(subscriptions, exchange) for exchange in exchanges}
         self._on_unmatched = on_unmatched
+        self._recent = _RecentEvents()
         self.counts = Counter[tuple[str, str, str]]()
 
     def decode(
@@ -119,11 +120,15 @@ class EventTranslator:
             self._on_unmatched(message)
             return _ignored_event(message)
         subscription = choose_version(entries, message.headers)
-        if subscription is None:
+        if subscription:
+            self._recent.add(message, subscription)
+        elif _has_older_version(message, entries) or self._recent.has(message, entries[0]):
             self.counts[exchange, entries[0].label, EventFate.OTHER_VERSION] += 1
             return _ignored_event(message)
+        else:
+            subscription, read = entries[0], _describe_unknown_version
 
-        item = read(with_type(message, subscription.name or type_), subscription)
+        item = _read_with_source(with_type(message, subscription.name or type_), subscription, read)
         fate = self._fate_of(item)
         self.counts[exchange, subscription.label, fate] += 1
         return _ignored_event(message) if fate is EventFate.OTHER_SHARD else item
@@ -134,7 +139,7 @@ class EventTranslator:
         subscription = self._by_queue.get(queue)
         if subscription is None:
             return self._refuse_source(message, f"the queue {queue!r}")
-        item = read(message, subscription)
+        item = _read_with_source(message, subscription, read)
         self.counts[subscription.exchange, subscription.label, self._fate_of(item)] += 1
         return item
 
@@ -221,6 +226,55 @@ class EventTranslator:
         return self._encoder.encode_command(
             command, command_id, event, event.origin, correlation_id
         )
+
+
+class _RecentEvents:
+    """The ids of the events that have just arrived in a subscribed version.
+
+    The inbox does not do: it lacks skipped events, those of other shards, and other kinds of ids.
+    """
+
+    def __init__(self) -> None:
+        self._arrived_at = OrderedDict[tuple[str, str | None, str | None], float]()
+
+    def add(self, event: ReceivedMessage, subscription: Subscription) -> None:
+        if not event.message_id:
+            return
+        key = subscription.exchange, subscription.name, event.message_id
+        self._arrived_at[key] = monotonic()
+        self._arrived_at.move_to_end(key)
+        if len(self._arrived_at) > MAX_EVENTS_BETWEEN_VERSIONS:
+            self._arrived_at.popitem(last=False)
+
+    def has(self, event: ReceivedMessage, subscription: Subscription) -> bool:
+        key = subscription.exchange, subscription.name, event.message_id
+        arrived_at = self._arrived_at.get(key)
+        return arrived_at is not None and monotonic() - arrived_at < MAX_SECONDS_BETWEEN_VERSIONS
+
+
+def _read_with_source(
+    message: ReceivedMessage, subscription: Subscription, read: _ReadEvent
+) -> DecodedMessage:
+    return read(message, subscription)._replace(event=describe_source(message, subscription))
+
+
+def _has_older_version(event: ReceivedMessage, entries: Sequence[Subscription]) -> bool:
+    version = read_schema_version(event.headers)
+    return version is not None and any(version < (entry.version or 0) for entry in entries)
+
+
+def _describe_unknown_version(
+    message: ReceivedMessage, subscription: Subscription
+) -> DecodedMessage:
+    version = read_schema_version(message.headers)
+    shown = "that is no integer" if version is None else version
+    reason = (
+        f"No subscription to {subscription.label!r} reads a {SCHEMA_VERSION_HEADER} {shown}. Add"
+        f" one with `version={version}`, and replay it. If the publisher also sends each event in a"
+        " version that you read, let the function of the new one return None."
+    )
+    fault = Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason)
+    return _failed_event(message, _id_without_reading(message, subscription), fault)
 
 
 def _describe_crashing_event(
@@ -330,35 +384,3 @@ def choose_version(
     """Return the entry for the version of an event, else the one for any version, else None."""
     by_version = {entry.version: entry for entry in entries}
     return by_version.get(read_schema_version(headers)) or by_version.get(None)
-
-
-# An event that its publisher repeats
-
-
-def replaces_failed_event(
-    item: DecodedMessage, entry: InboxEntry, inbox: Inbox, codec: MessageCodec
-) -> bool:
-    """Tell whether a message counts as new, because the earlier copy never became a command.
-
-    A copy that fails in the same way remains a duplicate, and so causes no second dead letter.
-    """
-    if entry.status != FAILED or item.row or not isinstance(item.message.origin, FromEvent):
-        return False
-    outcome = inbox.outcome(entry)
-    if outcome is None:  # It was erased.
-        return False
-    failure = parse_json_body(outcome.body.encode())
-    kind = failure["code"]
-    if not _is_failure_of_event(kind, failure["command_type"], codec):
-        return False
-    has_same_kind = isinstance(item.error, Undecodable) and item.error.kind == kind
-    return not (has_same_kind and item.digest == entry.digest)
-
-
-def _is_failure_of_event(kind: str, type_: str, codec: MessageCodec) -> bool:
-    """Tell the failure of an event from that of its command, which only a replay may repeat."""
-    if kind in (DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REJECTED):
-        return False
-    is_command = type_ in codec.internal_command_types or type_ in codec.command_types()
-    # An event may have the name of a command. If it was too large, no replay can apply it.
-    return not is_command or kind == FAILURE_KIND_TOO_LARGE

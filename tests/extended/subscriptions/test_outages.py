@@ -49,6 +49,19 @@ def test_an_event_after_the_line_in_the_log_finds_its_binding(sample, line):
         assert consumer.stop() == 0
 
 
+@pytest.mark.parametrize("is_standby", [False, True])
+def test_a_ready_consumer_has_its_bindings(sample, is_standby):
+    if is_standby:
+        sample.system.start("consume").wait_for_log('"consuming"')  # It subscribes to nothing.
+    sample.channel.exchange_delete(sample.exchange("direct"))
+    url = sample.system.amqp_url
+    with delay_to("127.0.0.1", urlsplit(url).port, 0.04) as delay:
+        consumer = sample.consume(AMQP_URL=delay.reroute(url))
+        wait_for(sample.is_ready, "readiness", every=0.005)
+        assert sample.arrive("first", kind="topic", key="trip.Departed")  # It is bound last.
+        assert consumer.stop() == 0
+
+
 def test_commands_go_on_while_the_exchange_or_the_queue_is_missing(sample):
     exchange = sample.exchange("fanout")
     sample.channel.exchange_delete(exchange)

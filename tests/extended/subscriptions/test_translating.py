@@ -33,6 +33,7 @@ def test_events_match_by_exchange_name_and_version(sample):
     assert consumer.stop() == 0
     assert sample.places() == ["first-version", "second-version", "direct", "from-topic"]
     assert sample.system.query("SELECT kind FROM dead_letters ORDER BY id") == [
+        ("unknown-type",),
         ("invalid",),
         ("failed",),
     ]

@@ -30,12 +30,11 @@ from worker.operations.doctor.findings import (
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.operations.doctor.queues import explain_missing_queue_or_exchange
 from worker.operations.doctor.subscription_status import ForeignExchangeStatus, SubscriptionStatus
+from worker.processing.translation import MAX_SECONDS_BETWEEN_VERSIONS
 from worker.runtime.units import format_duration
 from worker.settings import Settings
 
 EXAMINED_PERIOD_SECONDS = 86_400.0
-# While a publisher sends each event in two versions, both arrive within this time.
-MAX_SECONDS_BETWEEN_VERSIONS = 60.0
 
 
 def check_subscriptions(
@@ -274,9 +273,9 @@ def warn_of_other_versions(
             "only-other-versions",
             "A subscribed event arrives only in other versions."
             f" The subscription to {name!r} of the exchange {exchange!r} accepts version"
-            f" {' or '.join(map(str, versions))}. Other versions are dropped; the latest arrived"
+            f" {' or '.join(map(str, versions))}. Older versions are dropped; the latest arrived"
             f" {format_duration(max(0.0, now - other_at))} ago.",
             "Ask the publisher for the schema-version of these events, and subscribe to that"
-            " version. If the header is no integer, subscribe with `version=None`.",
+            " version.",
             page=SUBSCRIPTIONS_PAGE,
         )
