@@ -83,9 +83,10 @@ def test_the_function_gets_an_equal_instance_and_the_id_comes_from_it(in_memory:
     assert in_memory.view().place == repr(WEIGHED)
 
 
-def test_a_known_id_has_no_effect_whatever_the_content(in_memory: World) -> None:
+def test_another_body_under_a_known_id_is_refused(in_memory: World) -> None:
     in_memory.deliver("parcel.Scanned", BRNO, message_id="m1")
     in_memory.deliver("parcel.Scanned", BRNO | {"place": "Linz"}, message_id="m1")
+    assert in_memory.error.kind == "command-id-reused"
     assert in_memory.view().version == 1
     in_memory.deliver("parcel.Scanned", BRNO)
     in_memory.deliver("parcel.Scanned", BRNO)

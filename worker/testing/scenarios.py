@@ -224,9 +224,9 @@ class World(TimedScenario):
     ) -> None:
         """Translate a foreign event as a consumer does, and handle its command like `handle`.
 
-        An event whose id has been delivered before has no effect. If the event cannot be read,
-        `error` holds the reason. An exception of the subscription's function propagates, except
-        for a `DomainError`, which goes to `error`. If the function returns a task, that appears in
+        A repeat has no effect. If the event cannot be read, or reuses a `message_id`, `error` holds
+        the reason. An exception of the subscription's function propagates, except for a
+        `DomainError`, which goes to `error`. If the function returns a task, that appears in
         `tasks`.
 
         Args:
