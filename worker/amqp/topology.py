@@ -18,7 +18,6 @@ from worker.amqp.declarations import (
     legacy_queue_policy_command,
     queue_and_exchange_declarations,
     shard_exchange,
-    subscription_queue_declaration,
 )
 from worker.amqp.reply_codes import (
     AMQP_ACCESS_REFUSED,
@@ -407,13 +406,12 @@ def declare_subscription_queue(
 
 
 def try_to_bind_subscriptions(
-    broker: Broker, settings: BrokerSettings, bindings: Sequence[Binding]
+    broker: Broker, settings: BrokerSettings, queue: Declaration, bindings: Sequence[Binding]
 ) -> dict[Binding, BindingObstacle]:
     """Do as `declare_subscription_queue` does, but only log its errors.
 
     They must not stop commands, and the active consumer tries again.
     """
-    queue = subscription_queue_declaration(settings.component_name)
     try:
         return declare_subscription_queue(broker, settings, queue, bindings)
     except (BrokerUnavailable, TopologyMismatch) as error:

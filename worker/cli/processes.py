@@ -20,7 +20,7 @@ from persistence.schema.number_check import (
     install_number_column_check,
 )
 from worker.amqp import topology
-from worker.amqp.declarations import shard_exchange
+from worker.amqp.declarations import shard_exchange, subscription_queue_declaration
 from worker.cli.errors import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database, start_project
 from worker.composition import compose, import_definition
@@ -131,7 +131,10 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
         if exchange := shard_exchange(settings):  # The consumer binds to it.
             topology.declare_one(broker, settings, exchange)
         if definition.bindings:
-            obstacles = topology.try_to_bind_subscriptions(broker, settings, definition.bindings)
+            queue = subscription_queue_declaration(settings.component_name)
+            obstacles = topology.try_to_bind_subscriptions(
+                broker, settings, queue, definition.bindings
+            )
             for binding, obstacle in obstacles.items():
                 log.warning(f"a subscribed exchange is {obstacle}", **binding._asdict())
 

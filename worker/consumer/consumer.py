@@ -15,6 +15,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
 from worker.amqp.broker import Broker
+from worker.amqp.declarations import subscription_queue_declaration
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer, try_to_bind_subscriptions
 from worker.component import Component
@@ -356,10 +357,11 @@ class Consumer:
         """Connect, and bind first: publishers may begin as soon as this process is ready."""
         bindings = self._component.definition.bindings
         if bindings and self._settings.declare:
+            queue = subscription_queue_declaration(self._settings.component_name)
             # If that queue does not answer, only this connection is lost, and commands go on.
             with self._connect("bindings") as binder:
                 self._declare(binder)
-                try_to_bind_subscriptions(binder, self._settings, bindings)
+                try_to_bind_subscriptions(binder, self._settings, queue, bindings)
         broker = self._connect("consumer")
         with broker.close_on_error():
             self._declare(broker)

@@ -116,7 +116,7 @@ def delete_letters_of_repeats(letters: DeadLetterStore, commands: MessageBatch) 
 
     A replay would apply such an event again, once the inbox has forgotten it.
     """
-    events: dict[UUID, SourceEvent] = {}
+    events: dict[UUID | None, SourceEvent] = {}
     for item in commands:
         if item.event and item.command_id and not item.has_random_id:
             events[item.command_id] = item.event
@@ -125,7 +125,7 @@ def delete_letters_of_repeats(letters: DeadLetterStore, commands: MessageBatch) 
     if not events:
         return
     max_bytes = max(_MAX_NORMALIZED_BYTES, *(len(each.message.body) for each in events.values()))
-    candidates = letters.lock_events(events, max_bytes)
+    candidates = letters.lock_events(filter(None, events), max_bytes)
     ids = [each.id for each in candidates if _is_repeated_by(each, events[each.command_id])]
     if ids:
         letters.delete_by_ids(ids)
