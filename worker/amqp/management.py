@@ -16,14 +16,27 @@ from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, pika_parameters
 from worker.runtime.exceptions import ManagementApiError
 
 MANAGEMENT_API_TIMEOUT_SECONDS = 2.0
-_HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME = {"amqp": ("http", 15672), "amqps": ("https", 15671)}
+
+
+def _guess_url(node: ParsedAmqpUrl) -> str | None:
+    """Return the standard address of the API, if the node has the standard port of AMQP.
+
+    Beside any other port, as of a tunnel or a container, a stranger might get the password there.
+    """
+    host = f"[{node.host}]" if ":" in node.host else node.host
+    match node.scheme, node.port:
+        case "amqp", 5672:
+            return f"http://{host}:15672"
+        case "amqps", 5671:
+            return f"https://{host}:15671"
+    return None
 
 
 class ManagementClient:
     """Reads from the management API of one RabbitMQ node.
 
     Attributes:
-        address: The API's base URL, without credentials.
+        address: The API's base URL, without credentials. None if it is unknown: requests fail.
     """
 
     def __init__(self, settings: BrokerSettings) -> None:
@@ -32,13 +45,11 @@ class ManagementClient:
         The credentials come from `MANAGEMENT_URL` if it has any, otherwise from `AMQP_URL`.
         """
         node = parse_first_amqp_url(settings.amqp_url)
-        scheme, port = _HTTP_SCHEME_AND_PORT_BY_AMQP_SCHEME[node.scheme]
-        host = f"[{node.host}]" if ":" in node.host else node.host
-        url = settings.management_url or f"{scheme}://{host}:{port}"
+        url = settings.management_url or _guess_url(node) or ""
         login = ParsedAmqpUrl(url) if "@" in url else node
         self._node = node
         self._basic_auth_token = b64encode(f"{login.user}:{login.password}".encode()).decode()
-        self.address = re.sub("//.*@", "//", url).rstrip("/")
+        self.address = re.sub("//.*@", "//", url).rstrip("/") or None
 
     def get_in_vhost(self, kind: str, name: str, *subpath: str) -> Any:
         """Fetch the management API's JSON about a queue or exchange in the component's vhost."""
@@ -46,6 +57,8 @@ class ManagementClient:
 
     def get(self, *path: str) -> Any:
         """Fetch JSON from a path of RabbitMQ's management API, or raise `ManagementApiError`."""
+        if self.address is None:
+            raise ManagementApiError("MANAGEMENT_URL is not set, and AMQP_URL has no standard port")
         quoted_path = "/".join(quote(segment, safe="") for segment in path)
         request = Request(f"{self.address}/api/{quoted_path}")  # noqa: S310 - always HTTP or HTTPS
         # Unredirected, so that a redirect cannot send the password to another host.

@@ -126,7 +126,7 @@ def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | No
     The client is None if the API does not answer or refuses the login.
     """
     management = ManagementClient(settings)
-    api = f"management API at {management.address}"
+    api = f"management API at {management.address}" if management.address else "management API"
     try:
         management.get("overview")
     except ManagementApiError as error:

@@ -62,12 +62,16 @@ def make() -> Iterator[Callable[[], Api]]:
 @pytest.mark.parametrize(
     ("amqp_url", "address"),
     [
-        ("amqp://guest:guest@rabbit:5673/%2F", "http://rabbit:15672"),
+        ("amqp://guest:guest@rabbit:5672/%2F", "http://rabbit:15672"),
+        ("amqp://guest:guest@rabbit:5673/%2F", None),
+        ("amqp://guest:guest@127.0.0.1:32768/%2F,amqp://guest:guest@other/%2F", None),
+        ("amqps://guest:guest@rabbit:443/%2F", None),
+        ("amqp://guest:guest@rabbit:5671/%2F", None),
         ("amqps://guest:guest@rabbit/%2F,amqps://guest:guest@other/%2F", "https://rabbit:15671"),
         ("amqp://guest:guest@[::1]/%2F", "http://[::1]:15672"),
     ],
 )
-def test_it_is_looked_for_where_the_broker_is(amqp_url, address):
+def test_its_port_is_guessed_only_beside_a_standard_port_of_the_broker(amqp_url, address):
     assert ManagementClient(settings(amqp_url=amqp_url)).address == address
 
 
@@ -118,5 +122,6 @@ def test_a_user_who_may_not_ask_is_told_which_tag_he_needs(make):
 def test_one_that_is_away_is_missed_where_it_was_named(is_set, state):
     port = find_free_port()
     url = f"http://127.0.0.1:{port}" if is_set else None
-    _, finding = connect_to_management_api(settings(management_url=url))
+    amqp_url = f"amqp://127.0.0.1:{port}/"
+    _, finding = connect_to_management_api(settings(amqp_url=amqp_url, management_url=url))
     assert (finding.state, "MANAGEMENT_URL" in finding.remedy) == (state, True)
