@@ -55,6 +55,7 @@ from persistence.waiting.reports.states import WaitState
 from persistence.waiting.reports.task_status import TaskTypeStatus, read_task_status
 
 COMMAND_SERIES = command_series(SELECT_AWAITED_DEADLINE_OR_TASK)
+_WITHOUT_BROKER = (ProcessState.NO_BROKER, ProcessState.BROKER_ALARM)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -165,7 +166,7 @@ class WorkStatus(Backlog):
         for relay in relays:
             if relay.trouble is None:
                 continue
-            has_no_broker = relay.trouble.state is ProcessState.NO_BROKER
+            has_no_broker = relay.trouble.state in _WITHOUT_BROKER
             if has_no_broker or (relay.is_active and is_outbox_stuck):
                 blocked.append(relay)
         return blocked

@@ -19,6 +19,7 @@ class ProcessState(StrEnum):
     NOT_REPORTING = "without a sign of life"
     FROZEN = "frozen"
     NO_BROKER = "without the broker"
+    BROKER_ALARM = "blocked by a memory or disk alarm of RabbitMQ"
     NO_DATABASE = "without the database"
     CANNOT_WRITE = "held up (the database does not take our work)"
     BLOCKED = "stuck (probably at a lock)"

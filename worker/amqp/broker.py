@@ -16,7 +16,7 @@ from worker.amqp.url import (
     build_connection_parameters,
     choose_reachable_broker_url,
 )
-from worker.runtime.exceptions import BrokerUnavailable
+from worker.runtime.exceptions import BrokerAlarm, BrokerUnavailable
 
 # Short, because the work of the primary connection waits meanwhile.
 SECONDARY_CONNECTION_TIMEOUT_SECONDS = 2.0
@@ -111,7 +111,13 @@ class Broker(AbstractContextManager["Broker"]):
     @property
     def blocked(self) -> bool:
         """Whether the broker blocks publishing on any connection of this I/O loop."""
-        return any(connection.blocked for connection in list(self._loop_connections))
+        return self.alarm is not None
+
+    @property
+    def alarm(self) -> str | None:
+        """The broker's reason for that, such as `low on memory`, or None."""
+        alarms = (connection.alarm for connection in list(self._loop_connections))
+        return next(filter(None, alarms), None)
 
     @property
     def last_received_at(self) -> float:
@@ -219,6 +225,14 @@ class Broker(AbstractContextManager["Broker"]):
     def mark_failed(self, error: BrokerUnavailable) -> None:
         """Mark the connection as failed. Every later poll raises the first such error."""
         self.lost = self.lost or error
+
+    def fail_on_alarm(self) -> None:
+        """Raise `BrokerAlarm` from each poll once the broker blocks us, instead of waiting."""
+
+        def fail(*_: object) -> None:
+            self.mark_failed(BrokerAlarm(f"it is {self.alarm}"))
+
+        self._connection.add_on_connection_blocked_callback(fail)
 
     def close(self) -> None:
         """Send buffered frames, and close the connection with AMQP's closing handshake."""

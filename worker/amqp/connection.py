@@ -60,18 +60,21 @@ class BufferedConnection(SelectConnection):
     """A pika connection that reads and writes in large chunks, instead of frame by frame.
 
     Attributes:
-        blocked: Whether the broker blocks publishing, because of a memory or disk alarm.
+        alarm: Why the broker blocks publishing, such as `low on memory`. None if it does not.
         last_received_at: The monotonic time at which data last arrived.
     """
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         self._unsent_frames: list[bytes] = []
         self._incomplete_frame = b""
-        self.blocked = False
+        self.alarm: str | None = None
         self.last_received_at = monotonic()
         super().__init__(*arguments, **options)
-        self.add_on_connection_blocked_callback(lambda *_: setattr(self, "blocked", True))
-        self.add_on_connection_unblocked_callback(lambda *_: setattr(self, "blocked", False))
+        self.add_on_connection_blocked_callback(self._on_blocked)
+        self.add_on_connection_unblocked_callback(lambda *_: setattr(self, "alarm", None))
+
+    def _on_blocked(self, connection: object, frame: Any) -> None:
+        self.alarm = frame.method.reason or "low on memory or disk"
 
     def _proto_connection_made(self, transport: Any) -> None:
         # With pika's 4096 bytes, every few messages would cost a system call.

@@ -25,6 +25,10 @@ class BrokerUnavailable(Exception):
         self.code = code
 
 
+class BrokerAlarm(BrokerUnavailable):
+    """The broker blocks a connection that has published, because it lacks memory or disk space."""
+
+
 class ManagementApiError(BrokerUnavailable):
     """A request to RabbitMQ's management API failed. `code` is the HTTP status, if there is one."""
 

@@ -53,6 +53,10 @@ class BrokerConnectionState(Protocol):
         """Whether the broker blocks publishing, because of a memory or disk alarm."""
 
     @property
+    def alarm(self) -> str | None:
+        """The broker's reason for that, or None."""
+
+    @property
     def last_received_at(self) -> float:
         """The monotonic time at which data last arrived from the broker."""
 
@@ -106,6 +110,7 @@ class Health:
         self.activity = Activity()
         self.broker_outage = OutageTracker("the broker")
         self._is_standby = False
+        self._is_blocked = False
         self._problem: _Problem | None = None
         self._broker: BrokerConnectionState | None = None
         self._database = database
@@ -114,9 +119,19 @@ class Health:
         self._database_outage = OutageTracker("the database", "is not usable", "is usable again")
 
     def tick(self) -> None:
-        """Record that the main loop is running, and log the throughput summary if it is due."""
+        """Record that the main loop is running. Log a new alarm, and the summary if it is due."""
         self.last_tick_at = monotonic()
         self.metrics.summary.log_if_due()
+        self._note_alarm()
+
+    def _note_alarm(self) -> None:
+        broker = self._broker
+        was_blocked = self._is_blocked
+        self._is_blocked = bool(broker and broker.blocked)
+        if broker and self._is_blocked and not was_blocked:
+            log.warning("the broker blocks publishing because of an alarm", reason=broker.alarm)
+        elif was_blocked and not self._is_blocked:
+            log.info("the broker no longer blocks publishing")
 
     def set_serving(self, is_serving: bool) -> None:
         """Record whether the process is connected to the broker and consuming or relaying."""
@@ -178,6 +193,8 @@ class Health:
                 states[ProcessState.BLOCKED] = blocked_seconds
         elif problem := self._problem:
             states[problem.state] = 0.0
+        elif self._is_blocked:
+            states[ProcessState.BROKER_ALARM] = 0.0
         elif (
             idle_seconds := self.activity.seconds_without_progress()
         ) > NO_BATCH_PROGRESS_AFTER_SECONDS:

@@ -90,7 +90,8 @@ def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
 
 def broker(**state: Any) -> Any:
     """Return a connection that is well, but for what is given."""
-    return SimpleNamespace(**{"is_open": True, "blocked": False, "last_received_at": NOW, **state})
+    well = {"is_open": True, "blocked": False, "alarm": None, "last_received_at": NOW}
+    return SimpleNamespace(**well | state)
 
 
 def value(health: Health, name: str) -> float | None:

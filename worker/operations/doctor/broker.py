@@ -9,13 +9,18 @@ from worker.amqp.reply_codes import AMQP_NOT_FOUND
 from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
-from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
+from worker.runtime.exceptions import BrokerAlarm, BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 MIN_RABBITMQ_VERSION = (3, 10)  # The first version with at-least-once dead-lettering.
 REQUIRED_RABBITMQ_FEATURE_FLAG = "stream_queue"
 # From this version on, RabbitMQ does not start without the feature flags of earlier versions.
 FEATURE_FLAG_ALWAYS_ON_SINCE_VERSION = (3, 12)
+
+ALARM_REMEDY = (
+    "Free memory or disk space on the node that `rabbitmqctl cluster_status` names under Alarms,"
+    " for example by consuming its longest queue. What waits is then sent."
+)
 
 # The keys are fragments of the errors with which RabbitMQ refuses a connection or a channel. The
 # first that matches counts: a limit of the virtual host is also reported as refused access.
@@ -49,6 +54,16 @@ def explain_broker_error(
         f" The connection to {_broker_node_addresses(settings)} failed:"
         f" {str(error).rstrip('.')}.",
         remedy,
+    )
+
+
+def explain_alarm(error: BrokerAlarm) -> CheckFinding:
+    """Return the `doctor` check result for a broker that blocks its publishers."""
+    return BROKER_CHECK_SUBJECT.wrong(
+        "broker-alarm",
+        f"RabbitMQ has raised an alarm: {error}. It blocks all publishers, so new commands, events"
+        " and publications wait.",
+        ALARM_REMEDY,
     )
 
 

@@ -28,6 +28,7 @@ from worker.operations.doctor.broker import (
     check_broker_version,
     check_rabbitmq_feature_flags,
     connect_to_management_api,
+    explain_alarm,
     explain_broker_error,
     explain_channel_limit,
 )
@@ -82,7 +83,7 @@ from worker.operations.doctor.tasks import check_schedule, check_tasks, find_thr
 from worker.operations.doctor.topic_permissions import check_topic_permissions
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.operations.schedule_status import read_schedule_status
-from worker.runtime.exceptions import BrokerUnavailable, SettingsError
+from worker.runtime.exceptions import BrokerAlarm, BrokerUnavailable, SettingsError
 from worker.settings import Settings
 
 
@@ -215,20 +216,29 @@ def run_broker_checks(
         broker = settings.open_broker("doctor")
     except BrokerUnavailable as error:
         yield explain_broker_error(settings, error, sources)
-        report.mark_unchecked(
-            "topology-unchecked",
-            TOPOLOGY_CHECK_SUBJECT,
-            "Cannot check queues, exchanges and bindings. There is no connection to RabbitMQ.",
-            "Fix the broker problem, then run the doctor again.",
-        )
+        _mark_topology_unchecked(report, "There is no connection to RabbitMQ.")
         return
     with broker:
+        broker.fail_on_alarm()  # The checks of permissions publish, so an alarm blocks us too.
         try:
             yield from _check_connected_broker(broker, settings, report, sources)
+        except BrokerAlarm as error:
+            broker.drop_connection()  # The broker would not confirm a close.
+            yield explain_alarm(error)
+            _mark_topology_unchecked(report, "RabbitMQ has blocked the doctor's connection.")
         except BrokerUnavailable as error:
             if error.code != AMQP_NOT_ALLOWED:
                 raise
             yield explain_channel_limit(settings, error)
+
+
+def _mark_topology_unchecked(report: DoctorReport, reason: str) -> None:
+    report.mark_unchecked(
+        "topology-unchecked",
+        TOPOLOGY_CHECK_SUBJECT,
+        f"Cannot check queues, exchanges and bindings. {reason}",
+        "Fix the broker problem, then run the doctor again.",
+    )
 
 
 def _check_connected_broker(

@@ -14,6 +14,7 @@ from persistence.processes.reports import (
     ProcessStatus,
 )
 from persistence.processes.states import ProcessState
+from worker.operations.doctor.broker import ALARM_REMEDY
 from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_count_with_noun, format_duration
@@ -98,10 +99,12 @@ def check_outbox_relay(work: WorkStatus) -> CheckFinding:
     """Check that a relay is running and able to publish the messages of the outbox."""
     backlog = f" Messages in the outbox: {work.outbox:,}." if work.outbox else ""
     if blocked := work.blocked_relays:
+        trouble = blocked[0].trouble
+        has_alarm = trouble and trouble.state is ProcessState.BROKER_ALARM
         return PROCESSES_CHECK_SUBJECT.wrong(
             "relay-blocked",
             f"Events are not being published. {describe_process_problem(blocked[0])}.{backlog}",
-            "Read its log for the cause.",
+            ALARM_REMEDY if has_alarm else "Read its log for the cause.",
             page="/processes",
         )
     if work.relay_works:

@@ -19,9 +19,10 @@ from worker.operations.doctor.findings import (
 from worker.runtime.units import format_duration
 
 _DECLARE_IT = (
-    "Have its owner declare and bind it. If that was the consumer which this component replaces, do"
-    " it in ON_START, and grant the permission configure on it before you restart. The relay"
-    " publishes five seconds after it appears."
+    "Have its owner declare and bind it, so that each subscriber's queue is bound again. If that"
+    " was the consumer which this component replaces, do both in ON_START. Before you restart,"
+    " grant the permissions for that: configure and read on the exchange, and configure and write"
+    " on those queues. The relay publishes five seconds after the exchange appears."
 )
 _CAUSE_AND_REMEDY_BY_OBSTACLE: dict[str | None, tuple[str, str]] = {
     Obstacle.MISSING: ("The relay has found it missing.", _DECLARE_IT),
@@ -36,10 +37,6 @@ _CAUSE_AND_REMEDY_BY_OBSTACLE: dict[str | None, tuple[str, str]] = {
         " messages arguments policy` helps to find it.",
     ),
 }
-_UNKNOWN_CAUSE_AND_REMEDY = (
-    "No relay has noted a cause.",
-    "Check that a relay is active, and that its release lists this exchange. Then read its log.",
-)
 
 
 def check_publication_exchanges(broker: Broker, names: Sequence[str]) -> FindingIterator:
@@ -78,7 +75,14 @@ def _judge(oldest: OldestPublication, listed: Collection[str]) -> CheckFinding |
         )
     if oldest.obstacle is None and oldest.age <= MAX_DELAY_SECONDS:
         return None
-    cause, remedy = _CAUSE_AND_REMEDY_BY_OBSTACLE.get(oldest.obstacle, _UNKNOWN_CAUSE_AND_REMEDY)
+    if oldest.obstacle not in _CAUSE_AND_REMEDY_BY_OBSTACLE:
+        return BACKLOG_CHECK_SUBJECT.wrong(
+            "publications-late",
+            f"{subject} wait. No relay has found a fault with this exchange. {age}",
+            "Check that a relay is active, that RabbitMQ has no alarm, and that the relay's release"
+            " lists this exchange. Then read its log.",
+        )
+    cause, remedy = _CAUSE_AND_REMEDY_BY_OBSTACLE[oldest.obstacle]
     return BACKLOG_CHECK_SUBJECT.wrong(
         "publications-late", f"{subject} wait. {cause} {age}", f"{remedy} {last_resort}"
     )
