@@ -15,7 +15,7 @@ from persistence.engine.queries import (
     select_filtered_by_component,
     select_in_one_row,
 )
-from persistence.outbox.store import MESSAGE_KIND_EVENT, OutboxRow, relay_lock_and_channel_name
+from persistence.outbox.store import OutboxRow, relay_lock_and_channel_name
 from persistence.search.person_search import PersonSearch
 from persistence.search.personal_data import PersonalData, parse_column
 from persistence.stored_messages import OutgoingMessage
@@ -64,12 +64,9 @@ def read_outbox_status(database: Database, component_name: str) -> OutboxStatus:
     return OutboxStatus(count, max(0.0, database.now().timestamp() - timestamp))
 
 
-def read_outbox_id_range(
-    database: Database, component_name: str, kind: str
-) -> tuple[int, int] | None:
-    """Return the lowest and the highest id of the unsent events, or replies; None without any."""
-    is_of_kind = _IS_EVENT if kind == MESSAGE_KIND_EVENT else outbox.c.reply_to.is_not(None)
-    ids = select_filtered_by_component(outbox, outbox.c.id).where(is_of_kind).limit(1)
+def read_event_id_range(database: Database, component_name: str) -> tuple[int, int] | None:
+    """Return the lowest and the highest id of the unsent events; None without any."""
+    ids = select_filtered_by_component(outbox, outbox.c.id).where(_IS_EVENT).limit(1)
     query = select_in_one_row(ids.order_by(outbox.c.id), ids.order_by(outbox.c.id.desc()))
     ((lowest, highest),) = database.read_by_index(query, {"component": component_name})
     return None if lowest is None else (lowest, highest)

@@ -20,7 +20,6 @@ from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import (
     PastTime,
     format_count_with_noun,
-    format_period_options,
     format_utc_time,
     resolve_end_of_period,
     resolve_past_time,
@@ -44,7 +43,7 @@ def republish(
     dry_run: bool,
     dismiss: bool,
 ) -> None:
-    """Count the events of a period, and put them into the outbox after asking for confirmation."""
+    """Count the events of a period, and send them again after asking for confirmation."""
     if dismiss:
         if any(value is not None for value in (since, until, queue)) or types or dry_run:
             raise click.UsageError("--dismiss selects no events. Give it alone.")
@@ -101,12 +100,7 @@ def _confirm_and_send(actions: OperatorActions, republication: Republication) ->
         try:
             actions.republish(republication, report_progress)
         except KeyboardInterrupt:
-            selection = republication.selection
-            since, until = format_period_options(selection.since, selection.until)
-            raise click.ClickException(
-                f"Stopped after {republication.sent:,} of {republication.planned:,} events."
-                f" To finish, send all of them again, with --since {since} --until {until}."
-            ) from None
+            raise click.ClickException(republication.describe_stop()) from None
 
 
 def _print_result(republication: Republication, *, is_dry_run: bool) -> None:
@@ -114,7 +108,8 @@ def _print_result(republication: Republication, *, is_dry_run: bool) -> None:
 
     JSON keys:
         events (integer): The number of events found. Each published version of an event counts.
-        republished (integer): The number that were put into the outbox; 0 in a dry run.
+        republished (integer): The number that were put into the outbox, or with `--to` into the
+            queue; 0 in a dry run.
         forgotten (integer): The number of applied commands in the period whose events `forget` has
             erased.
         incomplete (integer): The number of commands of which an older release has kept only one
@@ -133,7 +128,10 @@ def _print_result(republication: Republication, *, is_dry_run: bool) -> None:
         click.echo(json_text(result, indent=2))
     elif republication.planned and not is_dry_run:
         events = format_count_with_noun(republication.sent, "event")
-        click.echo(f"Put {events} into the outbox, for the relay to publish.")
+        if queue := republication.selection.queue:
+            click.echo(escape_line(f"The queue {queue} has taken {events}."))
+        else:
+            click.echo(f"Put {events} into the outbox, for the relay to publish.")
 
 
 def _dismiss() -> None:

@@ -1,4 +1,4 @@
-"""Puts the events of a period into the outbox again, for subscribers that have missed them."""
+"""Sends the events of a period again, for subscribers that have missed them."""
 
 import shlex
 import sqlite3
@@ -17,21 +17,23 @@ from persistence.inbox.encoding import subject_of_event
 from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import HistoryRow
 from persistence.inbox.status import read_inbox_time_span
-from persistence.outbox.reader import REPUBLISHED_HEADER, read_outbox_id_range
+from persistence.outbox.reader import REPUBLISHED_HEADER, read_event_id_range
 from persistence.outbox.routes import ReturnedEvents, Route, clear_returns, read_routes_with_returns
-from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.stored_messages import OutgoingMessage
+from worker.amqp.broker import Broker
 from worker.amqp.declarations import (
     Declaration,
     dead_letter_queue_name,
     subscription_queue_declaration,
 )
+from worker.amqp.publisher import Publisher
 from worker.amqp.reply_codes import AMQP_RESOURCE_LOCKED
 from worker.amqp.topology import inspect_declaration
 from worker.amqp.wire import MAX_AMQP_PROPERTY_BYTES, to_storable_text
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates
-from worker.runtime.exceptions import BrokerUnavailable, InvalidInput
+from worker.relay.publisher import encode_outgoing
+from worker.runtime.exceptions import BrokerUnavailable, InvalidInput, Unsendable, UserError
 from worker.runtime.units import format_count_with_noun, format_period_options, format_utc_time
 from worker.settings import Settings
 
@@ -52,8 +54,12 @@ _SELECT_PLAN = """
     ) ORDER BY turn, version, number
 """
 
-# Takes the number of events that were put into the outbox, and the seconds that they have waited.
+# Takes the number of events that were sent, and the seconds that they have waited for the relay.
 ProgressCallback = Callable[[int, float], None]
+
+
+class EventsNotTaken(UserError):
+    """The queue of `republish --to` has not taken all events."""
 
 
 @dataclass(frozen=True)
@@ -64,8 +70,7 @@ class EventSelection:
         since: The earliest time of their commit.
         until: The latest such time.
         types: Their types. If it is empty, any type matches.
-        queue: The queue that gets them; None for the event exchange. If this queue is full, the
-            relay drops the events that it refuses, and logs that.
+        queue: The queue that gets them; None for the event exchange.
     """
 
     since: datetime
@@ -96,7 +101,7 @@ class Republication(AbstractContextManager["Republication"]):
     Attributes:
         selection: The events to republish.
         planned: The number of messages that the plan has.
-        sent: The number that were put into the outbox.
+        sent: The number that were put into the outbox, or that the selected queue has taken.
         forgotten: The number of applied commands in the period whose outcome was erased.
         incomplete: The number of commands of which an older release has kept only one message.
         purged_before: If the period begins before the inbox's retention, the time from which
@@ -158,6 +163,13 @@ class Republication(AbstractContextManager["Republication"]):
         return sentences
 
     def send(self, report_progress: ProgressCallback) -> None:
+        """Send the events. Raise `EventsNotTaken` if the selected queue does not take them all."""
+        if self.selection.queue:
+            self._send_to_queue(self.selection.queue, report_progress)
+        else:
+            self._send_by_relay(report_progress)
+
+    def _send_by_relay(self, report_progress: ProgressCallback) -> None:
         """Put the events into the outbox, each page after the relay has published the last one."""
         cursor = self._plan.execute(_SELECT_PLAN)
         page = cursor.fetchmany(EVENTS_PER_PAGE)
@@ -167,10 +179,47 @@ class Republication(AbstractContextManager["Republication"]):
             page = cursor.fetchmany(EVENTS_PER_PAGE)
             if page:
                 self._wait_for_relay(report_progress)
-                # Commands need the database and the broker, too.
-                sleep(min(monotonic() - started_at, MAX_PAUSE_SECONDS))
+                _make_room(started_at)
         for route in filter(self.selection.covers, self._returns):
             clear_returns(self._component.database, self._component_name, route)
+
+    def _send_to_queue(self, queue: str, report_progress: ProgressCallback) -> None:
+        """Publish the events ourselves: the relay would drop refused ones, as it does replies."""
+        cursor = self._plan.execute(_SELECT_PLAN)
+        try:
+            with self._component.settings.open_broker("republish") as broker:
+                broker.fail_on_alarm()
+                while page := cursor.fetchmany(EVENTS_PER_PAGE):
+                    started_at = monotonic()
+                    self._publish(broker, queue, list(self._read_messages(page)))
+                    report_progress(self.sent, 0.0)
+                    _make_room(started_at)
+        except (BrokerUnavailable, Unsendable) as error:
+            raise self._stopped(f"The broker does not take them: {error}.") from error
+
+    def _publish(self, broker: Broker, queue: str, events: Sequence[OutgoingMessage]) -> None:
+        settings = self._component.settings
+        publisher = Publisher(broker)
+        publisher.wait(lambda: publisher.ready)
+        statuses = [publisher.publish(*encode_outgoing(settings, each, queue)) for each in events]
+        publisher.wait(lambda: not publisher.pending)
+        publisher.close()
+        self.sent += sum(status.confirmed and not status.returned for status in statuses)
+        if any(status.returned for status in statuses):
+            raise self._stopped(f"The queue {queue!r} no longer exists.")
+        if publisher.was_refused:
+            raise self._stopped(f"The queue {queue!r} refuses events, and is probably full.")
+
+    def _stopped(self, reason: str) -> EventsNotTaken:
+        return EventsNotTaken(f"{reason} {self.describe_stop()}")
+
+    def describe_stop(self) -> str:
+        """Say how far an unfinished run has come, and how to finish it."""
+        since, until = format_period_options(self.selection.since, self.selection.until)
+        return (
+            f"Stopped after {self.sent:,} of {self.planned:,} events."
+            f" To finish, send all of them again, with --since {since} --until {until}."
+        )
 
     def _add_to_plan(self, row: HistoryRow) -> None:
         events = row.published_events
@@ -195,16 +244,14 @@ class Republication(AbstractContextManager["Republication"]):
         events_by_command = {row.id.bytes: row.published_events for row in rows}
         for command_id, position in page:
             if events := events_by_command.get(command_id):
-                yield events[position]
+                event = events[position]
+                yield event._replace(headers=event.headers | {REPUBLISHED_HEADER: True})
 
     def _store(self, events: Iterator[OutgoingMessage]) -> None:
-        messages = [
-            each._replace(headers=each.headers | {REPUBLISHED_HEADER: True}) for each in events
-        ]
+        messages = list(events)
         with self._component.open_batch() as batch:
             for message in messages:
-                key = self._ordering_key(message)
-                batch.outbox.add(message, reply_to=self.selection.queue, aggregate_id=key)
+                batch.outbox.add(message, aggregate_id=self._ordering_key(message))
             batch.commit()
         self.sent += len(messages)
 
@@ -216,18 +263,22 @@ class Republication(AbstractContextManager["Republication"]):
 
     def _wait_for_relay(self, report_progress: ProgressCallback) -> None:
         """Wait until the outbox has none of the messages that it has now."""
-        kind = MESSAGE_KIND_REPLY if self.selection.queue else MESSAGE_KIND_EVENT
         started_at = monotonic()
-        first_range = ids = read_outbox_id_range(self._reader, self._component_name, kind)
+        first_range = ids = read_event_id_range(self._reader, self._component_name)
         report_progress(self.sent, 0.0)
         while first_range and ids and ids[0] <= first_range[1]:
             sleep(RELAY_POLL_SECONDS)
             report_progress(self.sent, monotonic() - started_at)
-            ids = read_outbox_id_range(self._reader, self._component_name, kind)
+            ids = read_event_id_range(self._reader, self._component_name)
+
+
+def _make_room(page_started_at: float) -> None:
+    """Pause for as long as a page has taken. Commands need the database and the broker, too."""
+    sleep(min(monotonic() - page_started_at, MAX_PAUSE_SECONDS))
 
 
 def require_subscriber_queue(component: Component, queue: str) -> None:
-    """Check that events may be sent to a queue. The relay would drop them if it were missing.
+    """Check that events may be sent to a queue.
 
     Raises:
         InvalidInput: The queue does not exist, or this component reads it.
