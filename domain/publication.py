@@ -40,7 +40,9 @@ class Publication:
         correlation_id: By default that of the command, or else the command's id.
         content_type: By default `application/json`. Bytes get none.
         content_encoding: The property `content_encoding`. It does not change the body.
-        mandatory: Whether it becomes a dead letter if no queue takes it. Otherwise it is dropped.
+        mandatory: Whether it becomes a dead letter if no queue takes it. Otherwise it is dropped,
+            unless it has waited for a missing exchange. By default it is true, except for an answer
+            and with the header `x-delay`: the plugin for delayed messages reports each as unrouted.
 
     Raises:
         TypeError: An attribute has the wrong type. That includes a `str` as the body.
@@ -62,17 +64,33 @@ class Publication:
     correlation_id: str | None = None
     content_type: str | None = None
     content_encoding: str | None = None
-    mandatory: bool = False
+    mandatory: bool | None = None
 
     def __post_init__(self) -> None:
         given = [name for name in OPTIONAL_PROPERTIES if getattr(self, name) is not None]
         for name in ("exchange", "routing_key", *given):
             text = checked_name(getattr(self, name), f"The `{name}` of a publication")
             object.__setattr__(self, name, text)
-        if not isinstance(self.mandatory, bool):
+        if not isinstance(self.mandatory, bool | None):
             raise TypeError("The `mandatory` of a publication must be True or False.")
         object.__setattr__(self, "body", _checked_body(self.body))
         object.__setattr__(self, "headers", checked_headers(self.headers))
+
+
+def is_mandatory(publication: Publication) -> bool:
+    """Return the `mandatory` of a publication, or its default."""
+    if publication.mandatory is None:
+        return needs_queue(publication.exchange, publication.headers)
+    return publication.mandatory
+
+
+def needs_queue(exchange: str, headers: object) -> bool:
+    """Tell whether a publication that the broker returns would be missed, unless it says otherwise.
+
+    A caller may be gone. And the plugin for delayed messages returns those that it delivers later.
+    """
+    is_delayed = isinstance(headers, Mapping) and "x-delay" in headers
+    return bool(exchange) and not is_delayed
 
 
 def encode_body(body: Any) -> bytes:

@@ -38,6 +38,7 @@ from persistence.stored_messages import OutgoingMessage
 
 # The lock counts as held for so long after the start of a query that has succeeded.
 LOCK_PROOF_SECONDS = 1.0
+MANDATORY_PAGE_SIZE = 500
 
 
 class RelaySession(LockSession):
@@ -156,6 +157,17 @@ class RelaySession(LockSession):
         first = {"own": self._component_name, "name": exchange, "mark": 0}
         rows = self._query(publications.SELECT_OBSTACLE, **first)
         return any(row.obstacle == Obstacle.MISSING for row in rows)
+
+    def make_mandatory(self, exchange: str, above_id: int) -> int | None:
+        """Make a page of an exchange's publications mandatory, except for delayed ones.
+
+        Return the id above which the next page begins, or None after the last page.
+        """
+        page = {"own": self._component_name, "name": exchange, "mark": above_id}
+        rows = self._query(publications.SELECT_OPTIONAL, **page, limit=MANDATORY_PAGE_SIZE)
+        if ids := publications.ids_that_need_queue(exchange, rows):
+            self._change(publications.MAKE_MANDATORY, ids=ids)
+        return rows[-1].id if len(rows) == MANDATORY_PAGE_SIZE else None
 
     def prove_lock(self) -> bool:
         """Tell whether this session has held the lock within the last second; query if need be.

@@ -8,6 +8,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
+from domain.publication import needs_queue
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.bulk import InsertBuffer, Notification
 from persistence.engine.database import Database
@@ -105,6 +106,14 @@ UPDATE_OBSTACLE = (
     )
     .values(obstacle=sa.bindparam("new", type_=sa.Text))
 )
+SELECT_OPTIONAL = (
+    _select_first.add_columns(_columns.properties)
+    .where(~_columns.mandatory)
+    .limit(limit_hidden_from_planner("limit"))
+)
+MAKE_MANDATORY = (
+    outbox_publications.update().where(ColumnInListCondition(_columns.id)).values(mandatory=True)
+)
 DELETE_BY_IDS = outbox_publications.delete().where(ColumnInListCondition(_columns.id))
 # The relay's session does not wait for the disk. But if a crash of PostgreSQL undid this, a repeat
 # would follow a later publication.
@@ -114,6 +123,13 @@ SELECT_BY_IDS = sa.select(_columns.id).where(ColumnInListCondition(_columns.id))
 
 def to_publication_rows(page: Sequence[sa.Row[Any]]) -> list[PublicationRow]:
     return [PublicationRow(row[0], EncodedPublication._make(row[1:])) for row in page]
+
+
+def ids_that_need_queue(exchange: str, rows: Sequence[sa.Row[Any]]) -> list[int]:
+    """Return the ids of those rows of `SELECT_OPTIONAL` that can be made mandatory."""
+    # Another program may have damaged the properties.
+    readable = [row for row in rows if isinstance(row.properties, dict)]
+    return [row.id for row in readable if needs_queue(exchange, row.properties.get("headers"))]
 
 
 def check_publications_changeable(database: Database) -> None:

@@ -102,6 +102,21 @@ def test_a_header_that_was_spoilt_later_fails_only_its_command(world_of):
         world_of(with_publications, REACTIONS=(spoil,)).handle(Set(gauge_id=1, value=1))
 
 
+def test_a_publication_that_leaves_out_mandatory_equals_one_with_its_default(world_of):
+    world = world_of(with_publications)
+    defaults = [
+        ({"exchange": BUS, "body": {}}, True),
+        ({"exchange": BUS, "body": {}, "headers": {"x-delay": 5}}, False),
+        ({"exchange": "", "body": {}, "routing_key": "caller"}, False),
+    ]
+    world.handle(Publish(gauge_id=1, arguments=[arguments for arguments, _ in defaults]))
+    for stored, (arguments, default) in zip(world.publications, defaults, strict=True):
+        assert stored.mandatory is default
+        assert stored == Publication(**arguments)
+        assert stored == Publication(**arguments, mandatory=default)
+        assert stored != Publication(**arguments, mandatory=not default)
+
+
 def first(event: Counter.Counted | Coupon.Issued) -> list[Publication]:
     return [note(f"first {type(event).__name__} {number}") for number in (1, 2)]
 

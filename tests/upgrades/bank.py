@@ -36,9 +36,16 @@ class Bank:
         self._channel.confirm_delivery()
         self._channel.queue_declare(self.queue, durable=True)
         self._exchanges = [f"{self.name}.{suffix}" for suffix in EXCHANGES]
+        self.declare_exchanges()
+
+    def declare_exchanges(self) -> None:
         for exchange in self._exchanges:
             self._channel.exchange_declare(exchange, "fanout", durable=True)
             self._channel.queue_declare(exchange, durable=True)
+
+    def delete_exchanges(self) -> None:
+        for exchange in self._exchanges:
+            self._channel.exchange_delete(exchange)
 
     def bind(self, *suffixes: str) -> None:
         for suffix in suffixes:

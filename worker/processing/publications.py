@@ -7,7 +7,13 @@ from typing import Any
 from uuid import UUID, uuid5
 
 from domain.messages import Command
-from domain.publication import OPTIONAL_PROPERTIES, Publication, checked_headers, encode_body
+from domain.publication import (
+    OPTIONAL_PROPERTIES,
+    Publication,
+    checked_headers,
+    encode_body,
+    is_mandatory,
+)
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import AddedPublication
 from persistence.outbox.publications import EncodedPublication
@@ -82,7 +88,7 @@ class PublicationEncoder:
         return EncodedPublication(
             exchange=publication.exchange,
             routing_key=publication.routing_key,
-            mandatory=publication.mandatory,
+            mandatory=is_mandatory(publication),
             properties=self._properties_of(publication, message_id),
             body=encode_body(publication.body),
             is_json=not isinstance(publication.body, bytes),

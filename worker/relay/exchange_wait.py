@@ -1,6 +1,7 @@
 """Tells the relay when it may publish to an exchange that was missing a moment ago."""
 
 from abc import ABC, abstractmethod
+from math import inf
 from time import monotonic
 
 from persistence.outbox.publications import Obstacle
@@ -12,6 +13,7 @@ from worker.amqp.topology import inspect_declaration
 from worker.runtime.logs.logger import log
 
 CHECK_INTERVAL_SECONDS = 1.0
+PAUSE_BETWEEN_PAGES_SECONDS = 0.001
 # An exchange that was declared again has no bindings, and would drop every message.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
 
@@ -32,7 +34,7 @@ class ExchangeWait(ABC):
         self._name = name
         self._may_be_missing = False
         self._is_logged = False
-        self._ends_at = 0.0
+        self._ends_at = -inf
 
     @abstractmethod
     def begin_term(self, broker: Broker, session: RelaySession) -> None:
@@ -84,9 +86,36 @@ class EventExchangeWait(ExchangeWait):
 
 
 class PublicationExchangeWait(ExchangeWait):
-    """The wait for an entry of `PUBLICATION_EXCHANGES`. It outlasts the term of a relay."""
+    """The wait for an entry of `PUBLICATION_EXCHANGES`. It outlasts the term of a relay.
+
+    The exchange may come back without its bindings. So before the wait ends, the publications that
+    have waited are stored as mandatory, which also holds for the next relay.
+    """
 
     _log_event = "publications wait for their missing exchange"
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        self._optional_above_id: int | None = None  # None if none is left to make mandatory
+
+    @property
+    def bindings_due_at(self) -> float:
+        """The `monotonic` time until which the exchange may still lack bindings, after a wait.
+
+        A relay that has no right to look for the exchange may have published just as it appeared.
+        """
+        return self._ends_at + WAIT_FOR_BINDINGS_SECONDS
+
+    def begin(self) -> None:
+        super().begin()
+        self._optional_above_id = 0
+
+    def seconds_left(self, broker: Broker, session: RelaySession) -> float:
+        seconds = super().seconds_left(broker, session)
+        if seconds or self._optional_above_id is None:
+            return seconds
+        self._optional_above_id = session.make_mandatory(self._name, self._optional_above_id)
+        return PAUSE_BETWEEN_PAGES_SECONDS
 
     def begin_term(self, broker: Broker, session: RelaySession) -> None:
         if self._is_missing(broker, session) or session.was_exchange_missing(self._name):

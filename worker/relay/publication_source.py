@@ -8,10 +8,10 @@ from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, Publicatio
 from persistence.relay_session import RelaySession
 from worker.amqp.wire import AmqpMessage, amqp_properties_for_publication
 from worker.component import Component
-from worker.relay.exchange_wait import WAIT_FOR_BINDINGS_SECONDS
+from worker.relay.exchange_wait import PublicationExchangeWait
 from worker.relay.publication_page import PublicationPage
 from worker.relay.publisher import PublishCounts, SentMessages
-from worker.relay.unsendable import set_publications_aside
+from worker.relay.unsendable import NO_QUEUE_REASON, set_publications_aside
 from worker.runtime.exceptions import Unsendable
 from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
@@ -24,12 +24,18 @@ class PublicationSource:
     two in flight, a queue could refuse the first and take the second.
     """
 
-    def __init__(self, component: Component, metrics: Metrics, exchange: str) -> None:
+    def __init__(
+        self,
+        component: Component,
+        metrics: Metrics,
+        exchange: str,
+        exchange_wait: PublicationExchangeWait | None,
+    ) -> None:
         self._component = component
         self._metrics = metrics
         self._exchange = exchange
+        self._exchange_wait = exchange_wait
         self._page = PublicationPage(exchange)
-        self._bindings_due_at = inf
         self._paused_until = 0.0
         self.next_read_at = 0.0
 
@@ -60,8 +66,9 @@ class PublicationSource:
     def settle(
         self, session: RelaySession, sent: SentMessages[PublicationRow], seconds: float
     ) -> PublishCounts:
-        if self._exchange:
-            sent = self._keep_returned_while_new(sent)
+        wait = self._exchange_wait
+        if wait and monotonic() < wait.bindings_due_at:
+            sent = self._keep_returned(sent, until=wait.bindings_due_at)
         confirmed = [row for row, status in sent if status.confirmed]
         returned = [row for row, status in sent if status.confirmed and status.returned]
         refused = [row for row, status in sent if status.nacked]
@@ -69,7 +76,7 @@ class PublicationSource:
             self._set_aside(refused, "The caller's queue has refused it, or no confirm has come.")
             refused = []
         missed = {row.id: row for row in returned if row.publication.mandatory}
-        self._set_aside([*missed.values()], "It is mandatory, and no queue has taken it.")
+        self._set_aside([*missed.values()], NO_QUEUE_REASON)
         sent_ids = [row.id for row in confirmed if row.id not in missed]
         if sent_ids:
             session.delete_publications(sent_ids)
@@ -80,29 +87,16 @@ class PublicationSource:
         self._set_aside([item], reason)
 
     def close(self) -> None:
-        self._bindings_due_at = inf
         self.request_read()
 
-    def _keep_returned_while_new(
-        self, sent: SentMessages[PublicationRow]
+    def _keep_returned(
+        self, sent: SentMessages[PublicationRow], until: float
     ) -> SentMessages[PublicationRow]:
-        """Leave out the returned publications, and pause, if the exchange may still lack bindings.
-
-        It may be new although no relay has found it missing: `ON_START` may have declared it, or we
-        had no right to look. So the time counts from the first confirm after a start or an error.
-        """
-        now = monotonic()
-        statuses = [status for _, status in sent]
-        if any(status.confirmed for status in statuses):
-            self._bindings_due_at = min(self._bindings_due_at, now + WAIT_FOR_BINDINGS_SECONDS)
-        has_returned = any(status.confirmed and status.returned for status in statuses)
-        if has_returned and now < self._bindings_due_at:
-            self._paused_until = self._bindings_due_at
+        """Leave out the returned publications, and pause before they are sent again."""
+        if any(status.returned for _, status in sent):
+            self._paused_until = until
             self.request_read()
-            sent = [(row, status) for row, status in sent if not status.returned]
-        if not all(status.confirmed or status.nacked for status in statuses):
-            self._bindings_due_at = inf
-        return sent
+        return [(row, status) for row, status in sent if not status.returned]
 
     def _set_aside(self, rows: Sequence[PublicationRow], reason: str) -> None:
         if not rows:

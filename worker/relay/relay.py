@@ -231,7 +231,7 @@ def _create_publishers(
         BatchPublisher(SnapshotSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
     ]
     for name in component.definition.publication_exchanges:
-        source = PublicationSource(component, metrics, name)
         own_wait = PublicationExchangeWait(name) if name else None
+        source = PublicationSource(component, metrics, name, own_wait)
         publishers.append(BatchPublisher(source, publication_policy(name), *shared, own_wait))
     return publishers

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from uuid import UUID
 
-from domain.publication import checked_name
+from domain.publication import checked_name, needs_queue
 from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE_HEADER
 from persistence.batches.batch import Batch
 from persistence.dead_letters.store import (
@@ -23,6 +23,8 @@ from worker.component import Component
 from worker.processing.log_lines import outgoing_message_log_line
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.logs.logger import log
+
+NO_QUEUE_REASON = "It is mandatory, and no queue has taken it."
 
 # A property of the dead letter: `event` or `reply`. A command has none.
 _SENT_AS_PROPERTY = "sent-as"
@@ -129,11 +131,14 @@ def publication_in(component: Component, letter: DeadLetterView) -> EncodedPubli
     try:
         stored = letter.properties[PUBLICATION_PROPERTY]
         headers = letter.properties["headers"]
+        properties = dict(stored["properties"])
+        # It has waited, and a replay before its subscriber is bound must not lose it.
+        is_needed = needs_queue(stored["exchange"], properties.get("headers"))
         publication = EncodedPublication(
             exchange=stored["exchange"],
             routing_key=checked_name(stored["routing_key"], "The routing key"),
-            mandatory=bool(stored["mandatory"]),
-            properties=dict(stored["properties"]),
+            mandatory=bool(stored["mandatory"]) or is_needed,
+            properties=properties,
             body=letter.body,
             is_json=False,
             aggregate_type=to_storable_text(headers[AGGREGATE_TYPE_HEADER]),

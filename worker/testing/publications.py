@@ -4,7 +4,7 @@ import json
 from dataclasses import fields
 from functools import partial
 
-from domain.publication import Publication
+from domain.publication import Publication, is_mandatory
 from persistence.outbox.publications import EncodedPublication, read_all_publications
 from worker.component import Component
 
@@ -20,7 +20,9 @@ class StoredPublication(Publication):
         if not isinstance(other, Publication):
             return NotImplemented
         left_out = {name for name in _FIELDS_WITH_DERIVED_DEFAULT if getattr(other, name) is None}
-        names = (each.name for each in fields(Publication) if each.name not in left_out)
+        names = {each.name for each in fields(Publication)} - left_out - {"mandatory"}
+        if is_mandatory(self) != is_mandatory(other):
+            return False
         return all(getattr(self, name) == getattr(other, name) for name in names)
 
 

@@ -115,9 +115,10 @@ def test_a_backlog_survives_an_exchange_that_was_declared_just_before_the_relay_
     bus.set_values(2, 2)
     bus.wait_until_unsent(4)
     bus.declare_exchange()
-    bus.start("relay").wait_for_log("relaying")
-    hold(1, lambda: bus.unsent() == 4)
+    bus.start("relay")
+    bus.wait_until_unsent(0)
     bus.bind()
+    bus.system.call("dead", "replay", "--all", "--yes", **SAMPLE)
     bus.wait_for_values(2, 2)
 
 

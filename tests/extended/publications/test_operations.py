@@ -27,7 +27,7 @@ def test_one_that_reaches_no_queue_is_counted_and_only_a_mandatory_one_is_kept(b
     same = {"message_id": "same", "type": "Set", "mandatory": True}
     bus.publish(same | {"headers": {"kind": "gauge"}, "body": {"gauge": 0, "value": 0}}, gauge_id=0)
     bus.publish(same | {"body": {"gauge": 1, "value": 0}})
-    bus.publish({"body": {"gauge": 2, "value": 0}}, gauge_id=2)
+    bus.publish({"body": {"gauge": 2, "value": 0}, "mandatory": False}, gauge_id=2)
     bus.wait_until_unsent(3)
     bus.start("relay", HTTP_PORT=str(port)).wait_for_log("no queue takes this publication")
     wait_for(lambda: metric(port, "returned_total", 'kind="publication"') == 2, "both returns")

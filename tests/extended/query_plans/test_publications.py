@@ -40,6 +40,7 @@ def test_only_the_first_rows_of_a_stuck_exchange_are_read(postgresql_copies, stu
                 session.delete_publications([row.id for row in rows[:10]])
                 session.record_obstacle("healthy", Obstacle.REFUSED)
                 assert not session.was_exchange_missing("healthy")
+                assert session.make_mandatory("empty", 0) is None
             assert len(read_oldest_publications(database, "tests")) == 2
 
         assert pages_read(database, work) < 600

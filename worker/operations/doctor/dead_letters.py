@@ -5,6 +5,7 @@ from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.operations.status import WorkStatus
 from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.relay.unsendable import NO_QUEUE_REASON
 from worker.runtime.units import format_count_with_noun, format_duration
 
 
@@ -101,4 +102,8 @@ def _describe_repair(group: DeadLetterGroup) -> str:
             "These rejections are not reported to any sender. Fix the handler or the aggregate,"
             f" then run `{replay} --group {group.id}`."
         )
-    return f"Fix the cause, then run `{replay} --group {group.id}`."
+    if group.reason.endswith(NO_QUEUE_REASON):
+        repair = "Bind a queue that takes these publications"
+    else:
+        repair = "Fix the cause"
+    return f"{repair}, then run `{replay} --group {group.id}`."
