@@ -34,7 +34,7 @@ from worker.tooling.dev.progress import show_progress_spinner
 WALLET_COUNT = 10
 BOOKINGS_BETWEEN_KILLS = 200
 QUEUE = "wallet.bookings"
-SUBSCRIBER = "subscriber"
+SUBSCRIBER = "statements"
 TIMEOUT_SECONDS = 120
 OLD = (("-m", "wallet.consumer"),)
 NEW = (("-m", "bookings", "consume"), ("-m", "bookings", "relay"))

@@ -71,7 +71,7 @@ class Settings(BrokerSettings):
         database_schema: The PostgreSQL schema for the component's tables, in a shared database.
         amqp_url: The broker. For a cluster, separate the URLs of the nodes by commas.
         management_url: RabbitMQ's management API, for the doctor and the console. If it is unset,
-            they try the host of `AMQP_URL` on port 15672, or 15671 with `amqps`.
+            they try port 15672 beside port 5672 of `AMQP_URL`, or 15671 beside 5671 with `amqps`.
         component_name: The name with which those of the queues and the exchange begin. In a
             project, the default is `NAME` in `component.py`.
         project_name: `NAME` in `component.py`, or else `component_name`. It is part of the ids of

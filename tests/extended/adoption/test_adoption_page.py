@@ -22,6 +22,7 @@ from tools.rabbitmq import RabbitMQNode
 from tools.servers import server_folder
 
 WALLETS = 10
+SUBSCRIBER = "statements"  # The page binds it.
 OLD_QUEUE = "wallet.bookings"
 EXAMPLE = pages.ROOT / "examples" / "wallet"
 
@@ -75,8 +76,6 @@ class Outside:
     def __init__(self, channel) -> None:
         self.channel = channel
         self.round_count = 0
-        channel.queue_declare("subscriber")
-        channel.queue_bind("subscriber", "bank", "booked")
 
     def book_each_wallet(self) -> None:
         self.round_count += 1
@@ -84,8 +83,8 @@ class Outside:
             properties = pika.BasicProperties(message_id=f"{wallet}/{self.round_count}")
             body = json.dumps({"walletId": wallet, "cents": 1})
             self.channel.basic_publish("", OLD_QUEUE, body, properties)
-        wait_for(lambda: self.count("subscriber") == WALLETS, "the new balances", 60)
-        heard = [json.loads(self.take("subscriber")[1]) for _ in range(WALLETS)]
+        wait_for(lambda: self.count(SUBSCRIBER) == WALLETS, "the new balances", 60)
+        heard = [json.loads(self.take(SUBSCRIBER)[1]) for _ in range(WALLETS)]
         assert sorted(heard, key=lambda each: each["walletId"]) == [
             {"walletId": wallet, "balance": self.round_count} for wallet in range(1, WALLETS + 1)
         ]

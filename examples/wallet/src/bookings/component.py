@@ -33,8 +33,11 @@ class Wallets(ServiceHandler):
 
 def declare() -> None:
     with pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"])) as connection:
-        connection.channel().queue_declare("wallet.bookings", durable=True)
-        connection.channel().exchange_declare("bank", "topic", durable=True)
+        channel = connection.channel()
+        channel.queue_declare("wallet.bookings", durable=True)
+        channel.exchange_declare("bank", "topic", durable=True)
+        channel.queue_declare("statements", durable=True)  # a subscriber's queue
+        channel.queue_bind("statements", "bank", "booked")
 
 
 NAME = "bookings"
