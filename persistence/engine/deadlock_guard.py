@@ -29,6 +29,9 @@ _FROM_CYCLE = """
 """
 _IS_IN_CYCLE = "SELECT true" + _FROM_CYCLE
 _CANCEL_IF_IN_CYCLE = "SELECT pg_cancel_backend(pid)" + _FROM_CYCLE
+# A session belongs to the user who has logged in. The role of `ALTER ROLE … SET role` may not
+# cancel it.
+_BECOME_LOGIN_USER = "SELECT set_config('role', 'none', %(is_local)s)"
 
 _log = logging.getLogger(__name__)
 
@@ -63,6 +66,7 @@ class DeadlockGuard(AbstractContextManager["DeadlockGuard"]):
         try:
             session = cast(PostgresConnection, self._transaction.database.open_session())
             with closing(session):
+                session.configure(_BECOME_LOGIN_USER)
                 self._poll(session, {"pid": pid})
         except (psycopg.Error, PersistenceError) as error:
             _log.warning("A long wait for a row is not watched for deadlocks: %s", error)
