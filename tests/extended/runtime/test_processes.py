@@ -422,18 +422,23 @@ def test_each_child_of_run_says_once_and_by_its_name_that_the_broker_is_away(
 
 @pytest.mark.slow
 @pytest.mark.new_processes
-def test_every_command_refuses_a_wrong_setting_in_one_line() -> None:
-    assert '"BATCH_SIZE"' in worker_error("consume", BATCH_SIZE="many")
+def test_every_command_refuses_a_wrong_setting_in_one_line(sqlite_database: str) -> None:
+    said = worker_error("consume", BATCH_SIZE="many", DATABASE_URL=sqlite_database)
+    assert '"BATCH_SIZE"' in said
     assert '"AMQP_URL"' in worker_error("run", AMQP_URL="http://x")
     assert "secret" not in worker_error("migrate", DATABASE_URL="mysql://root:secret@h/x")
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("host", ["127.0.0.1", "::"])
-def test_run_refuses_the_ports_of_another_one_before_it_starts_anybody(host: str) -> None:
+def test_run_refuses_the_ports_of_another_one_before_it_starts_anybody(
+    host: str, sqlite_database: str
+) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
-        said = worker_error("run", HTTP_HOST=host, HTTP_PORT=str(port))
+        said = worker_error(
+            "run", HTTP_HOST=host, HTTP_PORT=str(port), DATABASE_URL=sqlite_database
+        )
         assert f"{host}:{port} cannot be used" in said
 
 
