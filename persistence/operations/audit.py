@@ -1,7 +1,8 @@
 """The audit log, which records who has asked for which operation.
 
 Entries are only added, with two exceptions: erasing a person's data redacts their texts,
-and retention deletes old entries.
+and retention deletes old entries. It keeps a component's first `migrate`, which tells that its
+name is no mistake.
 """
 
 import os
@@ -23,9 +24,17 @@ from persistence.search.text_search import REDACTION_PLACEHOLDER
 from persistence.tables import audit
 
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders
+AUDIT_ACTION_MIGRATE = "migrate"
 AUDIT_ENTRIES_PER_PAGE = 100  # audit entries per query; each may be a megabyte large
 
-_AUDIT_ENTRY_EXPIRED_CONDITION = audit.c.id.in_(select_expired_ids(audit, audit.c.at))
+_entries = audit.alias()
+_SELECT_FIRST_MIGRATE_ID = sa.select(sa.func.min(_entries.c.id)).where(
+    _entries.c.component == sa.bindparam("own"), _entries.c.action == AUDIT_ACTION_MIGRATE
+)
+_AUDIT_ENTRY_EXPIRED_CONDITION = sa.and_(
+    audit.c.id.in_(select_expired_ids(audit, audit.c.at)),
+    audit.c.id.is_distinct_from(_SELECT_FIRST_MIGRATE_ID.scalar_subquery()),
+)
 _AUDIT_PURGE_BIND_PARAMETERS: list[Any] = [
     sa.bindparam(name) for name in ("own", "since", "border", "limit")
 ]
@@ -102,6 +111,12 @@ def add_audit_entry(
         parameters=parameters,
     )
     database.write(insert)
+
+
+def has_migrate_entry(database: Database, component_name: str) -> bool:
+    """Tell whether `migrate` has ever been recorded for a component."""
+    ((entry_id,),) = database.read(_SELECT_FIRST_MIGRATE_ID, {"own": component_name})
+    return entry_id is not None
 
 
 def os_user_name() -> str:

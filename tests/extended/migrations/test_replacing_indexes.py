@@ -34,7 +34,7 @@ def test_a_step_that_waits_for_a_reader_stops_no_command_and_can_be_repeated(
     url = postgresql_copies().url
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
         later_tables = "incoming_commands, remembered_migrations, outbox_publications"
-        owner.execute(text(f"DROP TABLE {later_tables}"))
+        owner.execute(text(f"DROP TABLE {later_tables} CASCADE"))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c030'"))
         reader.execute(text(f"BEGIN ISOLATION LEVEL {isolation}"))
         reader.execute(text("SELECT count(*) FROM retries"))

@@ -24,7 +24,7 @@ def test_it_is_ready_when_a_write_would_work(health):
 
 def test_it_is_not_ready_when_only_reading_works(health, database):
     with database.engine.begin() as connection:
-        connection.execute(text("DROP TABLE inbox"))
+        connection.execute(text("ALTER TABLE inbox RENAME TO away"))
     assert str(health.why_not_ready()).startswith("the database is not usable")
 
 
@@ -57,7 +57,7 @@ def test_it_is_ready_when_a_new_session_sees_the_schema_again(postgresql):
 
 def test_strangers_hear_that_the_database_is_not_usable_and_the_log_why(health, database):
     with database.engine.begin() as connection:
-        connection.execute(text("DROP TABLE inbox"))
+        connection.execute(text("ALTER TABLE inbox RENAME TO away"))
     with capture_logs() as logs:
         told = [strip_error_details_after_colon(health.why_not_ready()) for _ in range(3)]
     assert told == ["the database is not usable"] * 3
