@@ -2,7 +2,7 @@
 # Scales the consumers by how many seconds the oldest command of the queue has waited; deadlines and
 # incoming commands do not count, because only one consumer takes those. Nor do tasks count.
 # Adds consumers while that command has waited for more than 10 seconds.
-# Needs KEDA and Prometheus. Write your COMPONENT_NAME into both places of the query, and remove
+# Needs KEDA and Prometheus. Write your component's name into both places of the query, and remove
 # `replicas` from consumer.yaml.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject

@@ -5,7 +5,6 @@ metadata:
   name: component
   labels: {app.kubernetes.io/name: component, app.kubernetes.io/component: settings}
 data:
-  COMPONENT_NAME: component
   DRAIN_TIMEOUT: "20"
   LOG_FORMAT: json
   # DATABASE_SCHEMA: component # if the database has other programs' tables too

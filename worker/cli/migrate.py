@@ -2,7 +2,13 @@
 
 import click
 
-from persistence.operations.audit import add_audit_entry, store_audit_retention_days
+from persistence.operations.audit import (
+    AUDIT_ACTION_MIGRATE,
+    add_audit_entry,
+    has_migrate_entry,
+    store_audit_retention_days,
+)
+from persistence.operations.identity import require_known_name_and_schema
 from persistence.schema import migrating
 from persistence.schema.history import applied_revisions
 from persistence.schema.migrating import require_additive_migrations
@@ -15,13 +21,20 @@ from worker.operations.doctor.exposure import warn_about_exposed_tables
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
 
-def migrate_database() -> None:
-    """Apply the pending migrations, and warn if stored aggregates do not fit their classes."""
+def migrate_database(is_new: bool = False) -> None:
+    """Apply the pending migrations, and warn if stored aggregates do not fit their classes.
+
+    Args:
+        is_new: The component is meant to begin without the commands that the database has.
+    """
     settings = load_settings_and_logging()
+    name = settings.component_name
     actor = user_name_for_audit_log()
     check_aggregate_classes(settings)
     with settings.open_database() as database:
         old_revisions = sorted(applied_revisions(database))
+        if not is_new:
+            require_known_name_and_schema(database, name)
         if IS_STARTED_BY_DEV:
             require_additive_migrations(database)
         # False if a newer release has already migrated the database further.
@@ -29,10 +42,10 @@ def migrate_database() -> None:
         if is_known_schema:
             store_audit_retention_days(database, settings.audit_retention_days)
         new_revisions = sorted(applied_revisions(database))
-        if new_revisions != old_revisions:
+        if new_revisions != old_revisions or not has_migrate_entry(database, name):
             # Recorded afterwards, because the audit table may not have existed before.
             parameters = {"from": old_revisions, "to": new_revisions}
-            add_audit_entry(database, settings.component_name, actor, "migrate", parameters)
+            add_audit_entry(database, name, actor, AUDIT_ACTION_MIGRATE, parameters)
         check_columns_keep_numbers_exact(database)
     with settings.open_database(read_only=True) as read_only_database:
         warn_about_exposed_tables(read_only_database)

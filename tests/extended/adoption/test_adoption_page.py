@@ -103,7 +103,7 @@ def follow(reader: Reader, blocks: Iterator[pages.Block], until: str) -> pages.B
             return block
         if block.argument == "settings":
             reader.export(**dict([block.text.removeprefix("export ").strip().split("=")]))
-        elif block.argument != "refusal":  # a fragment
+        elif block.argument not in ("refusal", "move-tables"):  # These are not for everybody.
             reader.follow([block])
             if "pytest tests" in block.text:
                 assert "3 passed" in reader.output

@@ -223,6 +223,7 @@ def test_outcomes_sent_to_another_component_s_command_queue_end_quietly(
 ) -> None:
     ours = make_system(migrated_postgresql_url)
     theirs = make_system(migrated_postgresql_url, MAX_MESSAGE_BYTES="2000")
+    theirs.call("migrate", "--new")
     announced = theirs.subscriber()
     ours.start("consume")
     ours.start("relay")

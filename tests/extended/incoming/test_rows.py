@@ -125,6 +125,8 @@ def endings(system: System, subscriber) -> dict[str, list]:
 def test_odd_rows_end_as_the_same_messages_do(request, make_system, database):
     url = request.getfixturevalue(f"migrated_{database}_url")
     by_queue, by_table = make_system(url), make_system(url)
+    for system in (by_queue, by_table):
+        system.call("migrate", "--new")
     subscribers = by_queue.subscriber(), by_table.subscriber()
     sender = by_queue.sender()
     for type_, body, headers in odd_commands(str(uuid4())):

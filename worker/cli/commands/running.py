@@ -42,8 +42,19 @@ console = lazy_cli_command(
 migrate = lazy_cli_command(
     "migrate",
     "migrate:migrate_database",
-    help="Bring the database schema up to date.",
-    params=[AUDIT_ACTOR_OPTION],
+    help="""Bring the database schema up to date.
+
+    It refuses to let a component begin anew by mistake: if its commands are in another schema, or
+    if its tables have only the commands of another name.
+    """,
+    params=[
+        Option(
+            ["--new", "is_new"],
+            is_flag=True,
+            help="The component is new, and shall begin without those commands.",
+        ),
+        AUDIT_ACTOR_OPTION,
+    ],
 )
 
 verify = lazy_cli_command(
