@@ -42,7 +42,7 @@ def require_known_name(database: Database, component_name: str) -> None:
 
 
 def _require_no_commands_elsewhere(database: Database, component_name: str) -> None:
-    with Database(database.configured_url) as without_schema:
+    with Database(database.configured_url, deadline=None) as without_schema:
         schemas = find_schemas_with_commands(without_schema, component_name)
     if not schemas:
         return

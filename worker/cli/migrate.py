@@ -31,10 +31,12 @@ def migrate_database(is_new: bool = False) -> None:
     name = settings.component_name
     actor = user_name_for_audit_log()
     check_aggregate_classes(settings)
+    if not is_new:
+        # Another `migrate` may hold the tables, or SQLite's lock for writers, for a long time.
+        with settings.open_database(deadline=None, read_only=True) as patient_database:
+            require_known_name_and_schema(patient_database, name)
     with settings.open_database() as database:
         old_revisions = sorted(applied_revisions(database))
-        if not is_new:
-            require_known_name_and_schema(database, name)
         if IS_STARTED_BY_DEV:
             require_additive_migrations(database)
         # False if a newer release has already migrated the database further.
