@@ -13,6 +13,7 @@ import click
 
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.operations.audit import os_user_name
+from persistence.operations.identity import require_known_name
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
 from persistence.schema.history import pin_migrations
 from persistence.schema.number_check import (
@@ -22,6 +23,7 @@ from persistence.schema.number_check import (
 from worker.amqp import topology
 from worker.amqp.declarations import shard_exchange, subscription_queue_declaration
 from worker.cli.errors import explain_missing_package_extra
+from worker.cli.named_database import require_named_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database, start_project
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
@@ -69,6 +71,7 @@ TASK_GC_THRESHOLD = 50_000
 def run_supervisor(consumer_count: int) -> None:
     """Run consumers, a relay and any task process as children, and restart each that exits."""
     settings = load_settings_and_logging("run")
+    require_named_database()
     child_names = [f"consume-{number}" for number in range(1, consumer_count + 1)]
     child_names.append("relay")
     if import_definition().task_handlers:
@@ -122,6 +125,7 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
     with component.database as database, ignore_outage:
         require_schema(database, definition.mappings)
         remember_keys(component)
+        require_known_name(database, settings.component_name)
     with ignore_outage, settings.open_broker("run") as broker:
         claim_queues(broker, settings, definition.bindings)
         on_missing_exchange = partial(
@@ -141,6 +145,7 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
 
 def run_consumer(**supervisor_options: Any) -> None:
     """Run a consumer in this process until it is stopped."""
+    require_named_database()
     _run_with_metrics_and_watchdog(Consumer, ROLE_CONSUMER, "consume", **supervisor_options)
 
 

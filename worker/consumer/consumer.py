@@ -12,6 +12,7 @@ from random import uniform
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
+from persistence.operations.identity import require_known_name
 from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
 from worker.amqp.broker import Broker
@@ -119,6 +120,8 @@ class Consumer:
         with suppress(StopRequested):  # raised by a wait that a stop has ended
             self._database_outage.wait_until_usable(self._component.definition.mappings)
             self._database_outage(partial(remember_keys, self._component))
+            database, name = self._component.database, self._settings.component_name
+            self._database_outage(partial(require_known_name, database, name))
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
                 self._consume_on_one_connection(broker)

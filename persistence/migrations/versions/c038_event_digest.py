@@ -4,7 +4,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "c038"
-down_revision = "c036"
+down_revision = "c037"
 
 
 def upgrade() -> None:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import pages
 from tests.support.errands import log_lines
 from tests.support.waiting import wait_for
 
@@ -70,6 +71,7 @@ TO_FILE = "logging.FileHandler(os.environ['NOTES'] + '/own.log')"
 
 # What runs at the project's import, and what runs in `ON_START`.
 MASKS = {
+    "the manual": ("mask_card_numbers = mask", pages.example("reference/logs.md", "structlog")),
     "renderer": ("structlog.configure([lambda *line: hide(JSONRenderer()(*line))])", ""),
     "formatter": (WITH_FORMATTER % "logging.StreamHandler()", ""),
     "formatter of a file": ("", WITH_FORMATTER % TO_FILE),
