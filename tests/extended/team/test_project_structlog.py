@@ -71,7 +71,10 @@ TO_FILE = "logging.FileHandler(os.environ['NOTES'] + '/own.log')"
 
 # What runs at the project's import, and what runs in `ON_START`.
 MASKS = {
-    "the manual": ("mask_card_numbers = mask", pages.example("reference/logs.md", "structlog")),
+    "the manual": (
+        "",
+        f"mask_card_numbers = mask\n{pages.example('reference/logs.md', 'structlog')}",
+    ),
     "renderer": ("structlog.configure([lambda *line: hide(JSONRenderer()(*line))])", ""),
     "formatter": (WITH_FORMATTER % "logging.StreamHandler()", ""),
     "formatter of a file": ("", WITH_FORMATTER % TO_FILE),
