@@ -6,6 +6,7 @@ from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
+from sqlalchemy.sql import operators
 
 from domain.ids import AggregateId
 from persistence.aggregates.converted_fields import as_declared
@@ -22,7 +23,7 @@ ViewsById = Mapping[AggregateId, ViewFields | AggregateLoadFailure]
 
 
 class UnfitFilter(Exception):
-    """The column of a field cannot hold the value of a filter."""
+    """The column of a field cannot hold the value of a filter, or cannot be compared with it."""
 
 
 def is_stored_as_json(column: sa.Column[Any]) -> bool:
@@ -31,6 +32,24 @@ def is_stored_as_json(column: sa.Column[Any]) -> bool:
     return any(
         isinstance(each, ValueObject) or isinstance(unwrap_type_decorators(each), sa.JSON)
         for each in stored_types
+    )
+
+
+def binds_in_two_ways(connection: sa.Connection, column: sa.ColumnElement[Any], value: Any) -> bool:
+    """Tell whether a column's type adds a random part to a value, so that no row would equal it."""
+    if value is None or not is_custom(column.type):
+        return False
+    bound_type = column.type.coerce_compared_value(operators.eq, value)
+    # The database compares them, because a type may also encrypt in SQL.
+    is_equal = sa.literal(value, bound_type) == sa.literal(value, bound_type)
+    return connection.scalar(sa.select(is_equal)) is False
+
+
+def explain_random_column(name: str) -> str:
+    """Return the error for a filter on a field whose column binds a value in two ways."""
+    return (
+        f"{name} cannot be a filter, because its column's type stores one value in different ways,"
+        " as encryption with a random part does. Filter by another field, such as a keyed hash."
     )
 
 
@@ -55,7 +74,7 @@ class ViewPageReader:
         """Return the first views after an id, in which each filtered field has a listed value.
 
         Raises:
-            UnfitFilter: A column cannot hold a value.
+            UnfitFilter: A column cannot hold a value, or binds it in two ways.
             PersistenceError: The database fails, or its deadline has passed.
         """
         query = self._select.limit(limit)
@@ -64,6 +83,7 @@ class ViewPageReader:
         with self._database.reading_until_deadline() as connection:
             indexed_name = self._first_field_of_index(connection, filters)
             for name, values in filters.items():
+                self._require_comparable(connection, name, values)
                 if name == indexed_name:
                     query = self._through_index(query, name, values[0])
                 else:
@@ -75,6 +95,17 @@ class ViewPageReader:
                 as_load_error(error)  # This raises unless a row is at fault.
             ids = connection.scalars(query.with_only_columns(self._id)).all()
             return self._load_with_failures(connection, ids)
+
+    def _require_comparable(
+        self, connection: sa.Connection, name: str, values: Sequence[Any]
+    ) -> None:
+        for value in values:
+            try:
+                self._bind(name, value)
+            except UnfitFilter:  # Building the condition decides whether that is an error.
+                continue
+            if binds_in_two_ways(connection, self._mapping.column(name), value):
+                raise UnfitFilter(explain_random_column(name))
 
     def _first_field_of_index(
         self, connection: sa.Connection, filters: Mapping[str, Sequence[Any]]

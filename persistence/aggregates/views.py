@@ -13,10 +13,12 @@ from domain.plain_errors import plain_error
 from domain.query_handler import V, check_filter_names
 from persistence.aggregates.converted_fields import as_declared
 from persistence.aggregates.id_columns import id_type_of_dto, in_id_order
+from persistence.aggregates.listing import binds_in_two_ways, explain_random_column
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadError,
 )
+from persistence.columns.custom_types import is_custom
 from persistence.engine.database import Database
 from persistence.engine.errors import is_database_failure, translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
@@ -34,6 +36,7 @@ class SQLViews(Views[V]):
         self._view = view
         names = [field.name for field in fields(view)]  # type: ignore[arg-type]  # a view is a dataclass
         self._columns = {name: as_declared(view, name, mapping.column(name)) for name in names}
+        self._custom_names = {name for name in names if is_custom(mapping.column(name).type)}
         self._dto = mapping.dto
         self._select = sa.select(*(column.label(name) for name, column in self._columns.items()))
         self._id_type = id_type_of_dto(mapping.dto)
@@ -48,6 +51,7 @@ class SQLViews(Views[V]):
     ) -> Sequence[V]:
         columns = self._columns
         check_filter_names(self.name, columns, equal)
+        self._require_comparable(equal)
         query = self._select.where(*(columns[name] == value for name, value in equal.items()))
         ordered_id = in_id_order(columns["id"])
         if after is not None:
@@ -63,6 +67,14 @@ class SQLViews(Views[V]):
                 " `after=page[-1].id`, until a page is empty."
             )
         return views
+
+    def _require_comparable(self, equal: dict[str, Any]) -> None:
+        # An id with a random part would fail every command, so `find` pays for no check.
+        for name in self._custom_names.intersection(equal) - {"id"}:
+            with translate_driver_errors(), self._database.engine.connect() as connection:
+                is_random = binds_in_two_ways(connection, self._columns[name], equal[name])
+            if is_random:
+                raise ValueError(explain_random_column(name))
 
     def _read(self, query: sa.Select[Any]) -> Sequence[V]:
         with translate_driver_errors(), self._database.engine.connect() as connection:
