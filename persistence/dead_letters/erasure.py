@@ -18,6 +18,7 @@ from persistence.search.person_search import PersonSearch
 from persistence.search.personal_data import (
     SEARCHED_ROWS_PER_PAGE,
     DeletableData,
+    MessageData,
     changed_columns,
     parse_column,
     read_by_ids,
@@ -27,8 +28,11 @@ from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.reports.erasure import redact_error_headers
 
 
-class _DeadMessages(DeletableData):
+class _DeadMessages(MessageData, DeletableData):
     """A dead letter that has the person only in its errors stays, and can still be replayed."""
+
+    def _name_message(self, row: sa.Row[Any]) -> str:
+        return f"dead letter {row.key_id}"
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         properties = parse_column(row.properties)

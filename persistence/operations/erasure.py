@@ -1,7 +1,7 @@
 """Finds and erases the data of one person, or of one aggregate, for `worker forget`."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any
 from uuid import UUID
@@ -33,7 +33,12 @@ from persistence.inbox.erasure import (
     read_history_ids,
 )
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
-from persistence.incoming.erasure import INCOMING_TABLE_NAME, delete_incoming_rows, is_row_of_person
+from persistence.incoming.erasure import (
+    INCOMING_TABLE_NAME,
+    delete_incoming_rows,
+    is_read_whole,
+    is_row_of_person,
+)
 from persistence.incoming.rows import IncomingRow
 from persistence.incoming.search import IncomingSearch
 from persistence.mapping import Mapping
@@ -78,6 +83,8 @@ class Findings:
         rows: The number of the person's rows and of remarks, by table; without any zero.
         errors: The number of other rows, which mention the person only in an error.
         words: How often each word has matched.
+        longer_words: How often each longer word or address was seen that contains the text.
+        unsearched: The names of the messages whose bodies may hide the person.
         waiting: The waiting commands that would be cancelled.
         incoming: The number of incoming commands that would be cancelled, by their aggregate.
     """
@@ -85,6 +92,8 @@ class Findings:
     rows: Counter[str] = field(default_factory=Counter)
     errors: Counter[str] = field(default_factory=Counter)
     words: Counter[str] = field(default_factory=Counter)
+    longer_words: Counter[str] = field(default_factory=Counter)
+    unsearched: list[str] = field(default_factory=list)
     waiting: list[FoundCommand] = field(default_factory=list)
     incoming: Counter[Subject] = field(default_factory=Counter)
 
@@ -132,11 +141,12 @@ class PersonalDataEraser:
 
     def find(self) -> Findings:
         """Search all tables of the component."""
-        return self._find((*_PENDING, *_DELETED, *_REMARKS), self._incoming_rows())
+        return self._find((*_PENDING, *_DELETED, *_REMARKS), self._incoming.all_rows())
 
     def cancel_incoming_commands(self) -> None:
         """Delete the person's incoming commands. Any that was settled meanwhile is elsewhere."""
-        delete_incoming_rows(self._database, [row.id for row in self._incoming_rows()])
+        row_ids = [row.id for row in self._incoming.all_rows() if self._owns_incoming(row)]
+        delete_incoming_rows(self._database, row_ids)
 
     def waiting_command_ids(self) -> list[UUID]:
         """Return the ids of the person's commands that are waiting now."""
@@ -144,7 +154,7 @@ class PersonalDataEraser:
 
     def count_pending(self) -> int:
         """Count the person's incoming and waiting commands, and unsent messages."""
-        return self._find(_PENDING, self._incoming_rows()).rows.total()
+        return self._find(_PENDING, self._incoming.all_rows()).rows.total()
 
     def count_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
@@ -162,26 +172,35 @@ class PersonalDataEraser:
         self, tables: Iterable[PersonalData], incoming_rows: Iterable[IncomingRow] = ()
     ) -> Findings:
         self._search.words.clear()
+        self._search.longer_words.clear()
         findings = Findings()
         # These come first, because a consumer moves them to the other tables.
         for row in incoming_rows:
-            findings.rows[INCOMING_TABLE_NAME] += 1
-            if aggregate := self._incoming.find_aggregate(row):
-                findings.incoming[Subject(aggregate.type, str(aggregate.id))] += 1
+            self._add_incoming(findings, row)
         for table in tables:
             quoting_counts = findings.rows if table in _REMARKS else findings.errors
-            for owned, quoting in self._matching_pages(table):
+            for owned, quoting, unsearched in self._matching_pages(table):
+                findings.unsearched += unsearched
                 findings.rows.update(table.name for _ in owned)
                 quoting_counts.update(table.name for _ in quoting)
                 if owned and table is WAITING_PERSONAL_DATA:
                     findings.waiting += describe_found_commands(self._read_database, owned)
         findings.words.update(self._search.words)
+        findings.longer_words.update(self._search.longer_words)
         return findings
+
+    def _add_incoming(self, findings: Findings, row: IncomingRow) -> None:
+        if self._owns_incoming(row):
+            findings.rows[INCOMING_TABLE_NAME] += 1
+            if aggregate := self._incoming.find_aggregate(row):
+                findings.incoming[Subject(aggregate.type, str(aggregate.id))] += 1
+        elif not is_read_whole(row):
+            findings.unsearched.append(f"{INCOMING_TABLE_NAME} row {row.id}")
 
     def _erase(self, table: PersonalData, pages: Pages) -> None:
         # All writers change rows in the order of their keys, which avoids deadlocks. So each of
         # the two lists has a transaction of its own.
-        for owned, quoting in pages:
+        for owned, quoting, _ in pages:
             if owned and isinstance(table, ErasableData):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
                     for row in owned:
@@ -194,8 +213,8 @@ class PersonalDataEraser:
     def _matching_pages(self, table: PersonalData) -> Pages:
         return table.mentioning(self._read_database, self._component_name, self._search)
 
-    def _incoming_rows(self) -> Iterator[IncomingRow]:
-        return (row for row in self._incoming.all_rows() if is_row_of_person(row, self._search))
+    def _owns_incoming(self, row: IncomingRow) -> bool:
+        return is_row_of_person(row, self._search)
 
 
 class AggregateDataEraser(PersonalDataEraser):
@@ -269,10 +288,8 @@ class AggregateDataEraser(PersonalDataEraser):
             return self._inbox_pages()
         return table.where(*self._scope, self._is_row_of_aggregate(table))
 
-    def _incoming_rows(self) -> Iterator[IncomingRow]:
-        for row in self._incoming.all_rows():
-            if self._incoming.find_aggregate(row) == self._aggregate:
-                yield row
+    def _owns_incoming(self, row: IncomingRow) -> bool:
+        return self._incoming.find_aggregate(row) == self._aggregate
 
     def _inbox_pages(self) -> Pages:
         elsewhere = self._read_history().elsewhere

@@ -20,6 +20,7 @@ from contextlib import suppress
 from enum import Enum, auto
 from functools import lru_cache
 from typing import Any, NamedTuple
+from unicodedata import category
 
 from domain import messages
 from persistence.config.masking import map_json_strings
@@ -36,9 +37,11 @@ Outline = Mapping[str, Any]
 
 MAX_COUNTED_WORDS = 10_000
 MAX_SHORT_NAME_CHARACTERS = 4
+MAX_PARSED_BYTES = 4 * 2**20  # Parsed JSON takes up to 25 times as much memory.
 _MAX_CACHED_TEXTS = 10_000
 _MAX_CACHED_LENGTH = 200
 _MAX_SHOWN_NEIGHBOURS = 20  # characters on each side of a match
+_MAX_NEIGHBOURS_IN_LONGER_WORD = 64
 
 # These patterns read folded text, which is in lower case.
 _DATE = r"(?:[12]\d{3}|0001|9999)-(?:0[1-9]|1[0-2])-[0-3]\d"
@@ -56,6 +59,12 @@ _UUID_OR_TIME = re.compile(
 _TWO_LETTERS_OF_ONE_NAME = re.compile("[a-z][a-z_-]|[_-][a-z]")
 _TWO_LETTERS_OF_ONE_WORD = re.compile("[A-Za-z][a-z]|[A-Z][A-Z]")  # This one reads the case.
 _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
+# A mail address, or else a word, which may have several parts, as `O'Brien-Lee` or `47.11` do.
+_PART = r"(?:[dlo]['\u2019])?\w+"
+_ADDRESS_OR_WORD = re.compile(
+    rf"{_PART}(?:[-.+]+{_PART})*@\w+(?:[-.]+\w+)* | {_PART}(?:[-.]{_PART})*",
+    re.VERBOSE | re.IGNORECASE,
+)
 
 # The form of a field's name, a header, a type or a routing key. `Ann Lee` or an address is data.
 _TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
@@ -144,26 +153,39 @@ class _Match(NamedTuple):
         word: The word around it.
         is_word: It is a word of its own, at least within a name such as `max_age` or `maxAge`.
         is_whole: It is no part of such a name either.
+        longer_word: The longer word or address of which it is only a part, if there is one.
     """
 
     word: str
     is_word: bool
     is_whole: bool
+    longer_word: str | None
 
 
-_FindWords = Callable[[str], list[str]]
+_FindWords = Callable[[str], list[_Match]]
 
 
 class PersonSearch:
     """Tells which values and messages mention a person, and redacts errors that do.
 
+    Args:
+        text: A name, a number or an id that identifies the person.
+        declarations: The project's messages.
+        only_whole: Whether a longer word or address that contains the text is somebody else's.
+
     Attributes:
         words: How often each word has matched so far.
+        longer_words: How often each such longer word was seen so far, also with `only_whole`.
     """
 
-    def __init__(self, text: str, declarations: Declarations = NO_DECLARATIONS) -> None:
+    def __init__(
+        self, text: str, declarations: Declarations = NO_DECLARATIONS, *, only_whole: bool = False
+    ) -> None:
         self.words = Counter[str]()
+        self.longer_words = Counter[str]()
+        self._only_whole = only_whole
         self._text = PersonalDataSearch(text)
+        self._folded_text = text.casefold()
         self._declarations = declarations
         self._is_short = len(text) <= MAX_SHORT_NAME_CHARACTERS
         self._is_id = bool(self._text.uuid or _HEX_TOKEN.fullmatch(text))
@@ -190,7 +212,7 @@ class PersonSearch:
         return self._count(self._words_in_type(type_))
 
     def is_in_routing_key(self, key: str) -> bool:
-        return self._count(self._words_in_name(key))
+        return self._count(self._words_in_routing_key(key))
 
     def is_in_sender(self, name: str) -> bool:
         return self._count(self._words_in_sender(name))
@@ -288,18 +310,20 @@ class PersonSearch:
 
     # Finding words
 
-    def _count(self, words: Iterable[str]) -> bool:
-        """Add the words of one find to `words`, and tell whether there are any."""
-        distinct = set(words)
-        has_room = len(self.words) < MAX_COUNTED_WORDS
-        self.words.update(word for word in distinct if has_room or word in self.words)
+    def _count(self, matches: Iterable[_Match]) -> bool:
+        """Count the words of one find, and tell whether any of them means the person."""
+        distinct = set(matches)
+        _add_words(self.longer_words, {each.longer_word for each in distinct if each.longer_word})
+        if self._only_whole:
+            distinct = {each for each in distinct if not each.longer_word}
+        _add_words(self.words, {each.word for each in distinct})
         return bool(distinct)
 
-    def _words_in_type(self, type_: str) -> Iterator[str]:
+    def _words_in_type(self, type_: str) -> Iterator[_Match]:
         if not (type_ in self._declarations.types or _TECHNICAL_NAME.fullmatch(type_)):
             yield from self._words_in_value(type_)
 
-    def _words_in_properties(self, properties: Mapping[str, Any]) -> Iterator[str]:
+    def _words_in_properties(self, properties: Mapping[str, Any]) -> Iterator[_Match]:
         yield from self._words_in_type(str(properties.get("type", "")))
         for name, value in properties.items():
             if name == "headers" and isinstance(value, dict):
@@ -309,11 +333,11 @@ class PersonSearch:
             elif name not in _OWN_PROPERTIES:
                 yield from self._words_in_json(value, {})
 
-    def _words_in_headers(self, headers: Mapping[str, Any]) -> Iterator[str]:
+    def _words_in_headers(self, headers: Mapping[str, Any]) -> Iterator[_Match]:
         for name, value in headers.items():
             role = self._declarations.role_of_header(name)
             if role is HeaderRole.NAME:
-                yield from self._words_in_name(str(value))
+                yield from self._words_in_routing_key(str(value))
             elif role is HeaderRole.SENDER:
                 yield from self._words_in_sender(str(value))
             elif role is HeaderRole.ID or name in _ID_HEADERS:
@@ -321,7 +345,7 @@ class PersonSearch:
             elif role is None and not _OWN_HEADER.fullmatch(name):
                 yield from self._words_in_member(name, value, {})
 
-    def _words_in_builtin_body(self, body: str | bytes) -> list[str]:
+    def _words_in_builtin_body(self, body: str | bytes) -> list[_Match]:
         content = _as_dict(_parse(body))
         if not content:  # An exported dead letter can have been edited.
             return self._words_in_value(body)
@@ -329,12 +353,14 @@ class PersonSearch:
         in_type = self._words_in_type(str(content.get("command_type", "")))
         return [*in_type, *self._words_in_json(values, {})]
 
-    def _words_in_body(self, body: str | bytes, outline: Outline) -> list[str]:
+    def _words_in_body(self, body: str | bytes, outline: Outline) -> list[_Match]:
         forms = with_decompressed(body)
         return [word for form in forms for word in self._words_in_document(form, outline)]
 
-    def _words_in_document(self, body: str | bytes, outline: Outline) -> list[str]:
+    def _words_in_document(self, body: str | bytes, outline: Outline) -> list[_Match]:
         """Search a body. One that is no JSON is one value, without its UUIDs, times and keys."""
+        if len(body) > MAX_PARSED_BYTES:
+            return self._words_in_value(body)
         content = _parse(body)
         if isinstance(content, _Members | list):
             with suppress(RecursionError):
@@ -346,7 +372,7 @@ class PersonSearch:
     def _blank_if_declared(self, key: re.Match[bytes]) -> bytes:
         return b"|" if key[1].decode() in self._declarations.names else key[0]
 
-    def _words_in_json(self, value: Any, outline: Outline) -> Iterator[str]:
+    def _words_in_json(self, value: Any, outline: Outline) -> Iterator[_Match]:
         if isinstance(value, dict | _Members):
             for key, member in value.items() if isinstance(value, dict) else value:
                 yield from self._words_in_member(key, member, outline)
@@ -359,7 +385,7 @@ class PersonSearch:
     def _is_name_of_type(self, value: str) -> bool:
         return value in self._declarations.types or bool(_MEDIA_TYPE.fullmatch(value))
 
-    def _words_in_member(self, key: str, member: Any, outline: Outline) -> Iterator[str]:
+    def _words_in_member(self, key: str, member: Any, outline: Outline) -> Iterator[_Match]:
         if "additionalProperties" in outline:
             yield from self._words_in_value(key)
             yield from self._words_in_json(member, outline["additionalProperties"])
@@ -369,7 +395,7 @@ class PersonSearch:
             yield from self._words_in_name(key)
             yield from self._words_in_json(member, {})
 
-    def _words_in_name(self, name: str) -> Iterator[str]:
+    def _words_in_name(self, name: str) -> Iterator[_Match]:
         """Search a text of which no schema tells whether it is a name or data."""
         if name in self._declarations.names or name in self._declarations.types:
             return
@@ -378,11 +404,18 @@ class PersonSearch:
         elif self._is_declared:
             return
         elif self._is_short:  # Many names of fields have such a word, as `max_age` does.
-            yield from (match.word for match in self._matches(name) if match.is_whole)
+            yield from (match for match in self._matches(name) if match.is_whole)
         else:
             yield from self._separate_words(name)
 
-    def _words_in_sender(self, name: str) -> list[str]:
+    def _words_in_routing_key(self, key: str) -> Iterator[_Match]:
+        """Search a name in which dots separate the words, except within a mail address."""
+        for match in self._words_in_name(key):
+            longer_word = (match.longer_word or "").casefold()
+            is_separate = "@" not in longer_word and self._folded_text in longer_word.split(".")
+            yield match._replace(longer_word=None) if is_separate else match
+
+    def _words_in_sender(self, name: str) -> list[_Match]:
         """Find a whole word or a mail address: `lin` finds `lin_wei`, but not `billing`."""
         if name in self._declarations.types or name.startswith(_BROKER_QUEUE_PREFIX):
             return []
@@ -390,54 +423,81 @@ class PersonSearch:
             return []
         return [*self._separate_words(name), *self._words_in_mail_addresses(name)]
 
-    def _words_in_diagnosis(self, diagnosis: str) -> list[str]:
+    def _words_in_diagnosis(self, diagnosis: str) -> list[_Match]:
         """Search our own sentence, and the path of a field before it, which has a sender's keys."""
         words = [*self._separate_words(diagnosis), *self._words_in_mail_addresses(diagnosis)]
         for path in _PATH_OF_FIELD.finditer(diagnosis):
             if path["field"] in self._declarations.names:
                 words += self._words_in_error(path["rest"])
-        return words
+        return list(map(self._without_path, words))
 
-    def _words_in_mail_addresses(self, text: str) -> Iterator[str]:
+    def _without_path(self, match: _Match) -> _Match:
+        """Take `visits.ann.count` for no longer word, if the other parts are names of fields."""
+        parts = (match.longer_word or "").split(".")
+        rest = ".".join(part for part in parts if part not in self._declarations.names)
+        return match._replace(longer_word=None) if rest.casefold() == self._folded_text else match
+
+    def _words_in_mail_addresses(self, text: str) -> Iterator[_Match]:
         for token in text.split():
             if _MAIL_DOMAIN.search(token):
                 yield from self._words_in_error(token)
 
-    def _separate_words(self, text: str) -> list[str]:
+    def _separate_words(self, text: str) -> list[_Match]:
         names = self._declarations.names
         return [
-            match.word
+            match
             for match in self._matches(text)
             if match.is_whole or (match.is_word and match.word not in names)
         ]
 
-    def _words_in_error(self, error: str) -> list[str]:
+    def _words_in_error(self, error: str) -> list[_Match]:
         """Return the words that match, except the names of fields that only contain the text."""
         names = self._declarations.names
         matches = self._matches(error)
-        return [match.word for match in matches if match.is_whole or match.word not in names]
+        return [match for match in matches if match.is_whole or match.word not in names]
 
-    def _words_in_value(self, value: str | bytes) -> list[str]:
-        return [match.word for match in self._matches(value)]
+    def _words_in_value(self, value: str | bytes) -> list[_Match]:
+        return list(self._matches(value))
 
     def _matches(self, value: str | bytes) -> set[_Match]:
         is_short = len(value) <= _MAX_CACHED_LENGTH
         return self._cached_matches(value) if is_short else self._find_matches(value)
 
     def _find_matches(self, value: str | bytes) -> set[_Match]:
-        """Return the matches in a value, but none that has only a part of a UUID or of a time."""
-        matches = set()
+        """Return the matches in the reading that has the most, and is the most plausible of these.
+
+        Only one reading can tell where words end: `%3Dann` has a longer word until it is decoded.
+        """
+        best_matches: set[_Match] = set()
+        best_count = 0
         for reading in self._text.readings(value):
-            if not reading.pattern.search(reading.folded):
-                continue
-            wholes = [] if self._is_id else _spans_of_uuids_and_times(reading.folded)
-            for found in reading.pattern.finditer(reading.folded):
-                edges = found.span()
-                if not any(_is_inside_span(wholes, edge) for edge in edges):
-                    is_word = not any(_is_inside_word(reading, edge) for edge in edges)
-                    is_whole = not any(_is_inside_name(reading.folded, edge) for edge in edges)
-                    matches.add(_Match(_word_around(reading, *edges), is_word, is_whole))
-        return matches
+            spans = self._find_spans(reading)
+            if len(spans) >= best_count:
+                best_matches = {self._describe_match(reading, *span) for span in spans}
+                best_count = len(spans)
+        return best_matches
+
+    def _find_spans(self, reading: Reading) -> list[tuple[int, int]]:
+        """Return where the text stands, except where it has only a part of a UUID or of a time."""
+        spans = [found.span() for found in reading.pattern.finditer(reading.folded)]
+        if self._is_id or not spans:
+            return spans
+        wholes = _spans_of_uuids_and_times(reading.folded)
+        return [span for span in spans if not any(_is_inside_span(wholes, edge) for edge in span)]
+
+    def _describe_match(self, reading: Reading, start: int, end: int) -> _Match:
+        return _Match(
+            word=_word_around(reading, start, end),
+            is_word=not any(_is_inside_word(reading, edge) for edge in (start, end)),
+            is_whole=not any(_is_inside_name(reading.folded, edge) for edge in (start, end)),
+            # Nobody else has a UUID, whatever stands beside it.
+            longer_word=None if self._is_id else _longer_word_around(reading, start, end),
+        )
+
+
+def _add_words(counts: Counter[str], words: set[str]) -> None:
+    has_room = len(counts) < MAX_COUNTED_WORDS
+    counts.update(word for word in words if has_room or word in counts)
 
 
 def _parse(body: str | bytes) -> Any:
@@ -490,3 +550,23 @@ def _word_around(reading: Reading, start: int, end: int) -> str:
     before = _WORD_CHARACTERS.findall(reversed_before)[0][::-1]
     after = _WORD_CHARACTERS.findall(text[end : end + _MAX_SHOWN_NEIGHBOURS])[0]
     return f"{before}{text[start:end]}{after}"
+
+
+def _longer_word_around(reading: Reading, start: int, end: int) -> str | None:
+    """Return the match with the rest of each word or address that it cuts; None if it cuts none."""
+    offset = max(0, start - _MAX_NEIGHBOURS_IN_LONGER_WORD)
+    text = _as_written(reading)[offset : end + _MAX_NEIGHBOURS_IN_LONGER_WORD]
+    first, last = match_span = start - offset, end - offset
+    for word in _ADDRESS_OR_WORD.finditer(_with_marks_as_letters(text)):
+        if word.start() < first < word.end():
+            first = word.start()
+        if word.start() < last < word.end():
+            last = word.end()
+    return None if (first, last) == match_span else text[first:last]
+
+
+def _with_marks_as_letters(text: str) -> str:
+    """Replace accents and the vowel signs of Indian scripts, which are no letters for `re`."""
+    if text.isascii():
+        return text
+    return "".join("x" if category(each).startswith("M") else each for each in text)

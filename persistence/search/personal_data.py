@@ -14,8 +14,10 @@ import sqlalchemy as sa
 from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages
+from persistence.engine.lookups import ByKey
+from persistence.engine.paging import IDS_PER_PAGE, batch_ids_by_body_size, read_query_in_pages
 from persistence.search.person_search import PersonSearch
+from persistence.search.text_search import is_searchable
 
 # Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
@@ -32,10 +34,12 @@ class FoundRows(NamedTuple):
     Attributes:
         owned: Those with a matching value, which are the person's.
         quoting: The others, which mention the person only in an error or a remark.
+        unsearched: The names of other messages, whose bodies may hide the person.
     """
 
     owned: Rows
     quoting: Rows = ()
+    unsearched: Sequence[str] = ()
 
 
 Pages = Iterator[FoundRows]
@@ -56,8 +60,7 @@ class PersonalData:
 
     def mentioning(self, database: Database, component_name: str, search: PersonSearch) -> Pages:
         """Yield the rows that mention a person, with the searched columns as text or bytes."""
-        query = self._select(database.engine.name)
-        for page in self._read(database, component_name, query, SEARCHED_ROWS_PER_PAGE):
+        for page in self._read_searched_columns(database, component_name):
             owned = []
             quoting = []
             for row in page:
@@ -67,8 +70,9 @@ class PersonalData:
                     owned.append(row)
                 elif self._redacted_columns(row, search):
                     quoting.append(row)
-            if owned or quoting:
-                yield FoundRows(owned, quoting)
+            unsearched = self._name_unsearched(page, owned)
+            if owned or quoting or unsearched:
+                yield FoundRows(owned, quoting, unsearched)
 
     def where(
         self, database: Database, component_name: str, condition: sa.ColumnElement[bool]
@@ -98,6 +102,13 @@ class PersonalData:
         """Return the new value of each column whose errors or remarks mention the person."""
         return {}
 
+    def _name_unsearched(self, page: Rows, owned: Rows) -> list[str]:
+        return []
+
+    def _read_searched_columns(self, database: Database, component_name: str) -> Iterator[Rows]:
+        query = self._select(database.engine.name)
+        return self._read(database, component_name, query, SEARCHED_ROWS_PER_PAGE)
+
     def _select(self, dialect_name: str) -> sa.Select[Any]:
         return sa.select(*(_as_text_or_bytes(column, dialect_name) for column in self._columns))
 
@@ -124,6 +135,27 @@ class PersonalData:
     def _is_row(self, component_name: str, row: sa.Row[Any]) -> sa.ColumnElement[bool]:
         key = {"key_component": component_name, **row._asdict()}
         return sa.and_(*(column == key[f"key_{column.name}"] for column in self._table.primary_key))
+
+
+class MessageData(PersonalData):
+    """A table of messages, whose `body` may be any bytes, and very large."""
+
+    def _name_message(self, row: sa.Row[Any]) -> str:
+        """Return the name by which an operator finds the message."""
+        return f"{self.name} row {row.key_id}"
+
+    def _name_unsearched(self, page: Rows, owned: Rows) -> list[str]:
+        owned_ids = {row.key_id for row in owned}
+        others = (row for row in page if row.key_id not in owned_ids)
+        return [self._name_message(row) for row in others if not is_searchable(row.body)]
+
+    def _read_searched_columns(self, database: Database, component_name: str) -> Iterator[Rows]:
+        key = self._table.c.id
+        query = self._select(database.engine.name).add_columns(key.label("key_id"))
+        for page in self._read(database, component_name, sa.select(), IDS_PER_PAGE):
+            for ids in batch_ids_by_body_size(database, [row.key_id for row in page], key):
+                rows = database.read(query.where(ByKey(self._table, key.in_(ids))))
+                yield sorted(rows, key=lambda row: row.key_id)
 
 
 class ErasableData(PersonalData, ABC):

@@ -5,6 +5,7 @@ therefore decompresses a value, decodes it in every plausible way, normalises ea
 compares it with the normalised search text. No database can do that, so this runs in Python.
 """
 
+import codecs
 import html
 import json
 import re
@@ -15,6 +16,7 @@ from gzip import BadGzipFile, GzipFile
 from io import BytesIO
 from typing import Any, NamedTuple
 from unicodedata import normalize
+from urllib.parse import unquote
 from uuid import UUID
 
 import sqlalchemy as sa
@@ -25,8 +27,10 @@ from persistence.engine.paging import batch_ids_by_body_size
 # Replaces erased text; the triggers of the audit table check for it.
 REDACTION_PLACEHOLDER = "[forgotten]"
 MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
+MAX_URL_DECODING_DEPTH = 3  # levels of URLs inside the parameters of URLs
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 MAX_DECOMPRESSED_BYTES = 4 * 2**20  # A few kilobytes could otherwise take minutes to search.
+MAX_SHARE_OF_ACCENTED_LETTERS = 0.3  # in a text in Latin-1; half of all random bytes are no ASCII
 
 # Characters that readers do not tell apart, or that editors replace automatically.
 _EQUIVALENT_CHARACTERS = str.maketrans(
@@ -44,6 +48,8 @@ _GZIP_TEXT_FLAGS = (8, 16)  # a file name, and a comment
 _GZIP_OR_ZLIB = 32 + zlib.MAX_WBITS
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
+_URL_ESCAPE = re.compile("%[0-9a-fA-F]{2}")
+_CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0e-\x1a\x1c-\x1f]")  # but no white space or ESC
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 _UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
 _BACKSLASH_ESCAPE_PATTERN = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
@@ -51,7 +57,8 @@ _IRREGULAR_WHITESPACE = re.compile(r"\s{2,}|[^\S ]")
 _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER = re.compile(
     r"(?<=[\xdf\u1e9e\u0130\u0131\u0307])(?=\d)|(?<=\d)(?=[\xdf\u1e9e\u0130\u0131])"
 )
-_DIGIT_GROUP_SEPARATOR = "[ ()./-]{0,9}"
+_DIGIT_GROUP_SEPARATOR = "[ ()./+-]{0,9}"
+_ASCII_BYTES = bytes(range(128))
 _ALL_BUT_LETTERS = bytes(code for code in range(128) if not chr(code).isalpha())
 _ALL_BUT_DIGITS = bytes(code for code in range(128) if not chr(code).isdigit())
 _UUID_SPELLING = re.compile(
@@ -68,7 +75,7 @@ class Reading(NamedTuple):
 
 
 class TextSearch:
-    """A substring search that ignores case, Unicode normal form, encoding and JSON escapes."""
+    """A substring search that ignores case, Unicode normal form, encoding and escapes."""
 
     def __init__(self, text: str) -> None:
         folded = _normalize_text_for_search(text)
@@ -85,18 +92,19 @@ class TextSearch:
         return any(reading.pattern.search(reading.folded) for reading in readings)
 
     def readings(self, value: str | bytes) -> Iterator[Reading]:
-        """Yield each plausible reading of a value, unless none of them can match."""
+        """Yield each reading of a value, the most plausible last, unless none of them can match."""
         if self._is_ruled_out(value):
             return
         for decoded in _possible_decodings(value):
-            yield from map(self._read, _possible_unescapings(decoded))
+            for unquoted in _possible_url_decodings(decoded):
+                yield from map(self._read, _possible_unescapings(unquoted))
 
     def _is_ruled_out(self, value: str | bytes) -> bool:
         """Tell quickly whether a value of plain ASCII lacks some of the letters or digits."""
         if not value.isascii():
             return False
         data = value.encode() if isinstance(value, str) else value
-        if b"\\u" in data or b"\0" in data or b"&#" in data:
+        if b"\\u" in data or b"\0" in data or b"&#" in data or b"%" in data:
             return False
         letters = data.lower().translate(None, _ALL_BUT_LETTERS)
         if not all(run in letters for run in self._letter_runs):
@@ -149,7 +157,8 @@ class PersonalDataSearch(TextSearch):
         if len(re.findall(r"\d", text)) >= MIN_DIGITS_OF_GROUPED_NUMBER:
             text = re.sub(r"[ ()./+-]", "", text)
             separator = _DIGIT_GROUP_SEPARATOR
-        characters = [re.escape(character) for character in text]
+        # A form or a URL has a plus sign for each space.
+        characters = ["[ +]" if character == " " else re.escape(character) for character in text]
         if text[:1].isdigit():
             # This stands behind the first digit, because `re` finds a literal prefix much faster.
             characters[0] += "(?<![0-9A-Za-z].)"
@@ -185,6 +194,7 @@ class ColumnTextSearch(NamedTuple):
             escaped = sa.func.encode(data, "escape", type_=sa.Text)
             conditions.append(sa.func.strpos(escaped, "\\") > 0)
             conditions.append(sa.func.strpos(escaped, "&#") > 0)
+            conditions.append(sa.func.strpos(escaped, "%") > 0)
             conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
         return sa.or_(*conditions)
 
@@ -201,6 +211,31 @@ class ColumnTextSearch(NamedTuple):
                 if search.is_in(*values)
             }
             yield from (row_id for row_id in batch if row_id in matches)
+
+
+def is_searchable(body: bytes) -> bool:
+    """Tell whether a search sees all of a body: it is text, or unpacks to a few megabytes of it."""
+    if not body.startswith((_GZIP_PREFIX, *_ZLIB_PREFIXES)):
+        return _is_text(body)
+    stream = zlib.decompressobj(_GZIP_OR_ZLIB)
+    try:
+        content = stream.decompress(body, MAX_DECOMPRESSED_BYTES)
+    except zlib.error:  # It is damaged, or only begins like a compressed one.
+        return _is_text(body)
+    return stream.eof and _is_text(content) and _is_text(stream.unused_data)
+
+
+def _is_text(data: bytes) -> bool:
+    # This kind of decoder accepts a text that was cut off within a character.
+    decoder = codecs.getincrementaldecoder(json.detect_encoding(data))()
+    try:
+        text = decoder.decode(data)
+    except UnicodeError:
+        accented_count = len(data.translate(None, _ASCII_BYTES))
+        if accented_count > MAX_SHARE_OF_ACCENTED_LETTERS * len(data):
+            return False
+        text = data.decode("latin-1")
+    return not _CONTROL_CHARACTER.search(text)
 
 
 def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
@@ -260,19 +295,29 @@ def _normalize_text_for_search(text: str) -> str:
 
 
 def _possible_decodings(value: str | bytes) -> Iterator[str]:
-    """Yield the value as text, once for each encoding that it may have."""
+    """Yield the value as text, once for each encoding that it may have, the likeliest last."""
     if isinstance(value, str):
         yield value
         return
-    encoding = json.detect_encoding(value)
-    if not encoding.startswith("utf-8"):
-        yield value.decode(encoding, errors="replace")
+    if not value.isascii():
+        yield value.decode("latin-1")
     try:
         yield value.decode(errors="surrogatepass")
     except UnicodeDecodeError:
         yield value.decode(errors="surrogateescape").translate(_INVALID_BYTES_AS_LATIN_1)
-    if not value.isascii():
-        yield value.decode("latin-1")
+    encoding = json.detect_encoding(value)
+    if not encoding.startswith("utf-8"):
+        yield value.decode(encoding, errors="replace")
+
+
+def _possible_url_decodings(text: str) -> Iterator[str]:
+    """Yield the text itself, and the text after each level of escapes such as `%40` is removed."""
+    yield text
+    for _ in range(MAX_URL_DECODING_DEPTH):
+        if not _URL_ESCAPE.search(text):
+            return
+        text = unquote(text, errors="surrogateescape").translate(_INVALID_BYTES_AS_LATIN_1)
+        yield text
 
 
 def _possible_unescapings(text: str) -> Iterator[str]:

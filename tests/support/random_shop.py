@@ -100,7 +100,7 @@ def forget(texts: list[str]) -> None:
     """Forget each text, and print a line of JSON with its exit code and its duration."""
     for text in texts:
         started = monotonic()
-        result = worker("forget", text, "--yes")
+        result = worker("forget", text, "--anywhere", "--yes")
         seconds = round(monotonic() - started, 1)
         print(json.dumps({"text": text, "exit_code": result.exit_code, "seconds": seconds}))
 

@@ -27,6 +27,7 @@ from worker.runtime.units import format_count_with_noun
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
 MAX_SHOWN_WORDS = 10
 MAX_SHOWN_AGGREGATES = 10
+MAX_SHOWN_MESSAGES = 20
 
 # Describes, for the user, how the matching rows of each table are treated.
 _ERASURE_EFFECT_TEXT_BY_TABLE = {
@@ -47,12 +48,17 @@ _STUCK_PUBLICATIONS_ADVICE = (
     " If publications cannot be sent, `doctor` names their exchange, and `set-aside` turns them"
     " into dead letters."
 )
+_MISADDRESSED_NAME = "incoming commands for an unknown component"
 _REMOVED_TEXT = "contains only the id: not changed"
 _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 
 
 def erase_personal_data(
-    text: str, aggregate_type: str | None, dry_run: bool, wait_seconds: float
+    text: str,
+    aggregate_type: str | None,
+    only_whole: bool | None,
+    dry_run: bool,
+    wait_seconds: float,
 ) -> None:
     """Find the rows that contain an id or a text, and erase them after asking for confirmation.
 
@@ -60,33 +66,33 @@ def erase_personal_data(
         rows (object): The number of matching rows in each table of the component.
         errors (object): The number of other rows, in which only an error matches, by table.
         words (object): The ten commonest words that match, with their numbers.
+        longer_words (object): The longer words and addresses that contain the text, with their
+            numbers. `--whole` leaves them, and `--anywhere` erases them.
         aggregates (object): The number of matching rows in each table of an aggregate or of an
             application service. These stay.
         unsearched (array of string): The columns of such tables in which data may remain unseen,
             because they have a custom type. Also the tables of application services that could not
             be read.
+        unsearched_messages (array of string): The messages in the component's tables whose bodies
+            could not be searched, such as `dead letter 17`.
         waiting (array of object): The aggregates whose commands the erasure cancels.
         waiting[].aggregate_type (string): The type of the aggregate.
         waiting[].aggregate_id (string): Its id. Even an integer id is a string.
         waiting[].commands (integer): The number of its commands that the erasure cancels.
         follow_ups (object): The number of follow-ups among the cancelled commands, by type.
-        forgotten (boolean): Whether the data was erased.
+        forgotten (boolean): Whether the data was erased, and all messages could be searched.
         unsent (integer or null): The number of matching messages that the relay has not sent in
             time. If there are any, commands were cancelled, but nothing was erased. It is null in a
             dry run, and if there is nothing to erase.
     """
     search_text = text.strip()
-    if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:
-        raise click.UsageError(
-            f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters."
-            " To forget the aggregate with a shorter id, give --aggregate-type."
-        )
+    _require_length(search_text, aggregate_type)
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
         definition = actions.component.definition
         tables, unread_names = _find_tables(definition, actions.reader)
         if aggregate_type is None:
-            traces = actions.find_personal_data(search_text)
+            traces = actions.find_personal_data(search_text, only_whole=bool(only_whole))
             unsearched = unsearchable_columns(tables)
         else:
             unsearched = []
@@ -104,21 +110,20 @@ def erase_personal_data(
             _print_matching_row_counts(findings, aggregate_counts)
             _print_unsearched_columns(unsearched)
             _print_unread_tables(unread_names)
-            _print_words(findings.words)
+            _print_words(findings, only_whole=bool(only_whole))
             _print_owners(owners)
             _print_follow_up_counts(findings.follow_ups)
             if begun_task_count:
                 click.echo(cancelled_tasks_notice(begun_task_count))
         printing.note_other_shards(actions.component.settings)
         if read_misaddressed_commands(actions.reader, actions.component.settings.component_name):
-            click.echo(
-                "Incoming commands for an unknown component were not searched."
-                f" `{cli_program_name()} doctor` names it when they are a minute old. Run `forget`"
-                " again with that name as COMPONENT_NAME, or delete those rows by SQL.",
-                err=True,
-            )
-        if not findings.is_empty and not dry_run:
+            findings.unsearched.append(_MISADDRESSED_NAME)
+        is_undecided = only_whole is None and bool(findings.longer_words)
+        if not (findings.is_empty or dry_run or is_undecided):
             require_confirmation("Erase this data?")
+            if aggregate_type is None and only_whole is None:
+                # Nobody has decided on a longer word that has arrived since the search.
+                traces = actions.find_personal_data(search_text, only_whole=True)
             with printing.console.status("Erasing"):
                 unsent_count = actions.forget(traces, findings, seconds=wait_seconds)
 
@@ -128,21 +133,56 @@ def erase_personal_data(
             "rows": findings.rows,
             "errors": findings.errors,
             "words": dict(findings.words.most_common(MAX_SHOWN_WORDS)),
+            "longer_words": dict(findings.longer_words.most_common()),
             "aggregates": aggregate_counts,
             "unsearched": unsearched + unread_names,
+            "unsearched_messages": findings.unsearched,
             "waiting": [
                 {"aggregate_type": owner.type, "aggregate_id": owner.id, "commands": count}
                 for owner, count in owners.most_common()
             ],
             "follow_ups": findings.follow_ups,
-            "forgotten": is_erased,
+            "forgotten": is_erased and not findings.unsearched,
             "unsent": unsent_count,
         }
         click.echo(json_text(result, indent=2))
-    elif is_erased:
-        click.echo("Forgotten.")
-    if aggregate_counts and not is_json_requested() and (is_erased or findings.is_empty):
+    else:
+        _print_result(findings, aggregate_counts, is_erased=is_erased)
+    if is_undecided:
+        _ask_for_decision(findings.longer_words, dry_run=dry_run)
+    _require_completion(findings, unsent_count)
+
+
+def _require_length(search_text: str, aggregate_type: str | None) -> None:
+    if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:
+        raise click.UsageError(
+            f"ID|TEXT must have at least {MIN_SEARCH_CHARACTERS} characters."
+            " To forget the aggregate with a shorter id, give --aggregate-type."
+        )
+
+
+def _print_result(findings: Findings, aggregate_counts: Counter[str], *, is_erased: bool) -> None:
+    if is_erased:
+        click.echo("Erased what was found." if findings.unsearched else "Forgotten.")
+    elif findings.is_empty:
+        click.echo("Nothing was found." if findings.unsearched else "Nothing to forget.")
+    if aggregate_counts and (is_erased or findings.is_empty):
         click.echo(_describe_remaining_rows(aggregate_counts))
+
+
+def _ask_for_decision(longer_words: Counter[str], *, dry_run: bool) -> None:
+    message = (
+        "The text is also part of longer words or addresses, which may be somebody else's:"
+        f" {_list_words(longer_words)}. Nothing was changed. Give --whole to leave them, or"
+        " --anywhere to erase them too."
+    )
+    if not dry_run:
+        raise click.UsageError(message)
+    click.echo(message, err=True)
+
+
+def _require_completion(findings: Findings, unsent_count: int | None) -> None:
+    """Raise an error that says what to do, if the component may still have the person's data."""
     if unsent_count:
         raise click.ClickException(
             f"Messages that the relay has yet to send: {unsent_count}. That includes commands that"
@@ -150,6 +190,27 @@ def erase_personal_data(
             " nothing else was erased. Run this command again when the messages have been sent."
             + (_STUCK_PUBLICATIONS_ADVICE if "outbox_publications" in findings.rows else "")
         )
+    if findings.unsearched:
+        raise click.ClickException(_describe_unsearched_messages(findings.unsearched))
+
+
+def _describe_unsearched_messages(names: list[str]) -> str:
+    listed = ", ".join(names[:MAX_SHOWN_MESSAGES])
+    if len(names) > MAX_SHOWN_MESSAGES:
+        listed += f" and {len(names) - MAX_SHOWN_MESSAGES:,} more, which --json lists"
+    sentences = [f"The data may remain in messages that could not be searched: {listed}."]
+    if names != [_MISADDRESSED_NAME]:
+        sentences.append(
+            "A body must be JSON or text, and not too large to read or to unpack. Replay or purge"
+            " such dead letters, and wait until the other messages have left. Then run this"
+            " command again."
+        )
+    if _MISADDRESSED_NAME in names:
+        sentences.append(
+            f"`{cli_program_name()} doctor` names the unknown component when its commands are a"
+            " minute old. Correct or delete those rows by SQL, and run this command again."
+        )
+    return " ".join(sentences)
 
 
 def _find_tables(definition: ComponentDefinition, reader: Database) -> tuple[list[Any], list[str]]:
@@ -193,11 +254,22 @@ def _print_unread_tables(names: list[str]) -> None:
         )
 
 
-def _print_words(words: Counter[str]) -> None:
+def _print_words(findings: Findings, *, only_whole: bool) -> None:
     """Print the commonest words that have matched, which reveal a text that finds too much."""
-    if words:
-        counts = (f"{word} ({count})" for word, count in words.most_common(MAX_SHOWN_WORDS))
-        click.echo(f"The commonest words that match: {escape_line(', '.join(counts))}")
+    if findings.words:
+        click.echo(f"The commonest words that match: {_list_words(findings.words)}")
+    if only_whole and findings.longer_words:
+        click.echo(
+            f"These longer words are not erased: {_list_words(findings.longer_words)}."
+            " Run `forget` again with each that is the person's."
+        )
+
+
+def _list_words(words: Counter[str]) -> str:
+    listed = ", ".join(f"{word} ({count})" for word, count in words.most_common(MAX_SHOWN_WORDS))
+    if len(words) > MAX_SHOWN_WORDS:
+        listed += f" and {len(words) - MAX_SHOWN_WORDS:,} more"
+    return escape_line(listed)
 
 
 def _print_owners(owners: Counter[Subject]) -> None:
@@ -226,5 +298,3 @@ def _print_matching_row_counts(findings: Findings, aggregate_counts: Counter[str
         click.echo(f"{table}: {count} ({effect})")
     for table, count in findings.errors.items():
         click.echo(f"errors in {table}: {count} (only the matching lines are erased)")
-    if findings.is_empty:
-        click.echo("Nothing to forget.")

@@ -311,10 +311,10 @@ class OperatorActions:
 
     # Personal data
 
-    def find_personal_data(self, text: str) -> PersonalDataEraser:
-        """Return the rows that mention a name, a number or an id."""
+    def find_personal_data(self, text: str, *, only_whole: bool) -> PersonalDataEraser:
+        """Return the rows that mention a name, a number or an id. See `PersonSearch`."""
         incoming = open_incoming_search(self.component, self.reader)
-        search = PersonSearch(text, declarations_of(self.component))
+        search = PersonSearch(text, declarations_of(self.component), only_whole=only_whole)
         return PersonalDataEraser(*self.scope, self.reader, incoming, search)
 
     def find_aggregate_data(self, aggregate_type: str, id_text: str) -> PersonalDataEraser:

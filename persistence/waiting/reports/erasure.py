@@ -14,8 +14,8 @@ from persistence.inbox.erasure import HistoryIds
 from persistence.search.person_search import PersonSearch
 from persistence.search.personal_data import (
     FoundRows,
+    MessageData,
     Pages,
-    PersonalData,
     Rows,
     changed_columns,
     parse_column,
@@ -44,8 +44,11 @@ _SELECT_MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties)
 )
 
 
-class _WaitingMessages(PersonalData):
+class _WaitingMessages(MessageData):
     """A command that has the person only in an error goes on waiting."""
+
+    def _name_message(self, row: sa.Row[Any]) -> str:
+        return f"waiting command {row.command_id}"
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         finds = [

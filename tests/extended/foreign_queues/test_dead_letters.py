@@ -158,7 +158,7 @@ def test_the_replay_of_a_message_that_still_crashes_is_refused(carrier):
 def test_forget_finds_a_person_in_other_formats(carrier, encode):
     carrier.deliver(encode("Zoë Adler"))
     other_id = carrier.deliver(encode("Zoë Berger"))
-    run("forget", "zoë adler", "--yes")
+    worker("forget", "zoë adler", "--anywhere", "--yes")
     assert [str(letter["id"]) for letter in as_json("dead", "list")] == [other_id]
 
 

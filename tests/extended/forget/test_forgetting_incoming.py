@@ -29,21 +29,18 @@ def test_the_rows_of_a_person_are_shown_and_then_deleted(either_system: System) 
         row_of(system, update(thing, "", headers={"any-header": NAME})),
         row_of(system, create(), type=NAME),
         row_of(system, create(), body=f"no JSON, {NAME}"),
-        row_of(system, create(), body=f'{{"value": "{NAME}{"x" * 5_000_000}"}}'),
+        row_of(system, create(), body=f'{{"value": "{NAME} {"x" * 5_000_000}"}}'),
         row_of(system, create(), type="", headers=f"no JSON, {NAME}"),
         row_of(system, create(), type="", headers=f'{{"deep": {nested}}}'),
     ]
-    others = [
-        row_of(system, update(thing, "Ann")),
-        row_of(system, update(thing, NAME), component="other"),
-    ]
+    others = [row_of(system, update(thing, "Ann"))]
     insert_rows(system, [*others, *own])
 
     told = system.call_in_process("forget", NAME, "--dry-run")
     assert "incoming_commands: 7 (commands that have not been taken yet are cancelled)" in told
     assert f"will be cancelled:\n  thing {thing}: 2\n" in told
-    assert f"{NAME} (6)" in told
-    assert system.count("incoming_commands") == 9
+    assert f"{NAME} (7)" in told
+    assert system.count("incoming_commands") == 8
 
     result = json.loads(system.call_in_process("forget", NAME, "--yes", "--json"))
     assert (result["rows"], result["forgotten"]) == ({"incoming_commands": 7}, True)
@@ -124,8 +121,9 @@ def test_a_row_that_is_committed_during_the_wait_is_not_called_forgotten(system:
 def test_rows_of_an_unknown_component_are_pointed_out(system: System) -> None:
     insert_rows(system, [row_of(system, update(str(uuid4()), NAME), component="shpo")])
     forget = system.start("forget", NAME, "--yes")
-    assert forget.wait() == 0
-    assert "Incoming commands for an unknown component were not searched." in forget.log()
+    assert forget.wait() == 1
+    assert "could not be searched: incoming commands for an unknown component." in forget.log()
+    assert system.count("incoming_commands") == 1
 
 
 # At a locked table, the consumer would time out, and release its row before `forget` has started.

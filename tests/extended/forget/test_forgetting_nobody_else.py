@@ -147,8 +147,15 @@ def test_a_longer_name_is_found_inside_technical_names(club):
 def test_the_key_of_a_mapping_is_erased_from_the_diagnosis_that_quotes_it(club, key):
     club.join(visits={key: {"estimate": "x"}})
     assert key in str(club.stored()[2])
-    run("forget", "Anna", "--yes")
+    run("forget", "Anna", "--anywhere", "--yes")
     assert key not in str(club.stored())
+
+
+@on_sqlite
+def test_the_path_of_a_field_makes_no_longer_address(club):
+    club.join(visits={"ann@example.org": {"estimate": "x"}})
+    run("forget", "ann@example.org", "--yes")
+    assert "ann@" not in str(club.stored())
 
 
 @on_sqlite
@@ -226,7 +233,7 @@ def test_a_text_is_found_in_values_and_in_the_keys_of_mappings(club, text, field
     club.fail_mail(OSError(), is_last=True)
     counts = found(text)
     assert (counts["retries"], counts["dead_letters"]) == (2, 1)
-    run("forget", text, "--yes")
+    run("forget", text, "--anywhere", "--yes")
     waiting, letters, outcomes = club.stored()
     assert (waiting, letters) == ([], [])
     assert "member.Join" not in [each["type"] for each in outcomes]
@@ -262,7 +269,7 @@ def test_a_text_is_found_in_the_mappings_headers_and_routing_keys_of_foreign_eve
     club.publish({}, buyer={"name": "Timothy"})
     club.publish({}, "bill.tim")
     club.publish({}, "bill.estimated")
-    run("forget", "Tim", "--yes")
+    run("forget", "Tim", "--anywhere", "--yes")
     (letter,) = rows(club.database, dead_letters)
     assert "bill.estimated" in str(letter["properties"])
 
@@ -319,7 +326,10 @@ def test_the_correlation_id_of_a_repeat_that_waits_for_its_reply_is_found(club):
 def test_the_question_shows_the_words_that_match_and_whose_commands_are_cancelled(club):
     club.join(address="Tim Lee")
     club.join(OTHER, address="a maritime club")
-    for output in (worker("forget", "tim", input="n\n").output, run("forget", "tim", "--dry-run")):
+    for output in (
+        worker("forget", "tim", "--anywhere", input="n\n").output,
+        run("forget", "tim", "--dry-run"),
+    ):
         assert "Tim (3)" in output
         assert "maritime (3)" in output
         assert f"  member {MEMBER}: 2\n" in output

@@ -91,7 +91,7 @@ def test_forget_erases_private_events(send, database, words):
 def test_forget_reads_a_private_event_by_its_own_version(send, database):
     send("counter.Count", counter_id=1, votes={"max_miller": 1})
     assert "max_miller" in str(rows(database, inbox))
-    succeed("forget", "max", "--yes")
+    succeed("forget", "max", "--anywhere", "--yes")
     assert "max_miller" not in str(rows(database, inbox))
 
 

@@ -341,6 +341,8 @@ forget = lazy_cli_command(
     lines are erased. The ids, digests and states of commands are kept, so that duplicates are still
     detected. Matches in the tables of aggregates are reported, but not changed. Waiting commands
     are cancelled, including follow-ups.
+
+    If a body could not be searched, the rest is erased, and the exit status is 1.
     """,
     params=[
         Argument(["text"], metavar="ID|TEXT"),
@@ -348,6 +350,12 @@ forget = lazy_cli_command(
             ["--aggregate-type"],
             metavar="TYPE",
             help="Erase only the data of the aggregate of this type that has exactly this ID.",
+        ),
+        Option(
+            ["--whole/--anywhere", "only_whole"],
+            default=None,
+            help="Leave the longer words and addresses that contain TEXT, or erase them too."
+            " If there are any, one of these options is required.",
         ),
         DRY_RUN_OPTION,
         YES_OPTION,
