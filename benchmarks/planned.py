@@ -65,7 +65,7 @@ COMMANDS = (
     "waiting groups",
     "waiting schedules",
     "waiting now --all --failed --yes",
-    "waiting move --all --aggregate {entity} --to 2d --yes",
+    "waiting move --all --include-planned --aggregate {entity} --to 2d --yes",
     "command {command}",
     "command {entity}",
     "show entity {entity}",

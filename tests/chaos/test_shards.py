@@ -68,7 +68,7 @@ class Component:
             group.replace_ended()
 
     def make_due(self, type_):
-        self.system.call("waiting", "now", "--all", f"--type={type_}", "--yes")
+        self.system.call("waiting", "now", "--all", "--include-planned", f"--type={type_}", "--yes")
 
     def end_leases(self):
         """Let the minute pass for which the tasks of a killed process stay claimed."""

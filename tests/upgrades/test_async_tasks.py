@@ -55,7 +55,7 @@ def test_the_stored_tasks_of_the_previous_release_run_after_the_base_class_has_c
     system.stop("consume")
 
     system.call("migrate")
-    system.call("waiting", "now", "--all", "--yes", **project(system), **AFTER)
+    system.call("waiting", "now", "--all", "--include-planned", "--yes", **project(system), **AFTER)
     for role in ("consume", "tasks"):
         start(system, role, ROOT, **AFTER)
     wait_until_confirmed(system, 4)

@@ -105,7 +105,7 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
         assert json.loads(shop.call("show", name, "1")) == recorded
 
     # The clock of this machine may be behind that of the recording.
-    shop.call("waiting", "now", "--all", "--yes")
+    shop.call("waiting", "now", "--all", "--include-planned", "--yes")
     processes = [shop.start(role) for role in ROLES]
     shop.top_up(100, -1, 200)
     amounts = [*known["amounts"], 100, 200]
@@ -130,7 +130,7 @@ def test_each_release_takes_the_incoming_commands_and_the_tasks_of_the_other(
     earlier, current = Shop(system, tmp_path, old), Shop(system, tmp_path, ROOT)
     subscriber, amounts = system.subscriber(), known["amounts"]
     current.call("migrate")
-    current.call("waiting", "now", "--all", "--yes")
+    current.call("waiting", "now", "--all", "--include-planned", "--yes")
     for one, other in ((current, earlier), (earlier, current)):
         one.start("consume")
         other.start("relay")

@@ -24,7 +24,7 @@ def test_the_task_is_handed_to_a_task_process_and_the_event_is_not_obeyed(system
         "CARRIER_EXCHANGE": f"{system.name}.carrier",
     }
     system.call("migrate")
-    system.call("waiting", "now", "--all", "--yes", **settings)
+    system.call("waiting", "now", "--all", "--include-planned", "--yes", **settings)
 
     system.start("consume", **settings)
     wait_for(lambda: not system.count("retries", f"NOT {IS_TASK}"), "the end of both replays")

@@ -127,7 +127,7 @@ def test_the_recorded_work_of_a_service_is_shown_and_finished_once(release, kind
         expected["4"].append(70)
         expected["1"].insert(-1, 100)
         count = sum(map(len, expected.values()))
-        shop.call("waiting", "now", "--all", "--yes")
+        shop.call("waiting", "now", "--all", "--include-planned", "--yes")
         consumer = shop.start("consume")
         wait_for_rows(system, 2, "bookings", "cents IN (70, 100)")
         wait_for_rows(system, count - 1, "bookings")

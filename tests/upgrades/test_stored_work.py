@@ -74,7 +74,7 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
         if "paused_type" in known:
             system.call("resume", known["paused_type"], **settings)
         # The calendar decides which rows are due by now. This makes the others due, too.
-        system.call("waiting", "now", "--all", "--yes", **settings)
+        system.call("waiting", "now", "--all", "--include-planned", "--yes", **settings)
         consumer, *others = (system.start(x, **settings) for x in ("consume", "relay", "tasks"))
         consumer.wait_for_log("reading subscribed events")
         dead_place = known["places"][-1]
@@ -191,8 +191,10 @@ class RollingUpdate:
 
         leaving.stop("consume")
         workload.repeat_all()
-        selection = "--all", "--aggregate", timer_id, "--yes"
-        system.call("waiting", "now", *selection, root=root, **workload.settings)
+        selection = "--aggregate", timer_id, "--json"
+        listed = system.call("waiting", "list", *selection, root=root, **workload.settings)
+        ids = [each["id"] for each in json.loads(listed)]
+        system.call("waiting", "now", *ids, "--yes", root=root, **workload.settings)
         self.wait_for_work(consume=coming, relay=leaving, tasks=leaving)
 
         leaving.stop("relay")

@@ -87,7 +87,9 @@ class Story:
             "the orders to end",
         )
         say("Running the nightly reconciliation now")
-        self._stage.shop.run("waiting", "now", "--all", "--type=RunSchedule", "--yes")
+        self._stage.shop.run(
+            "waiting", "now", "--all", "--include-planned", "--type=RunSchedule", "--yes"
+        )
         self._stage.wait_until(lambda: self._has_ended(_FOUND_AT_NIGHT), "the reconciliation")
         self._check_money()
         self._check_dead_letters()

@@ -1,10 +1,13 @@
 """The commands that list, show, purge, export and import dead letters."""
 
+import os
+import stat
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
+from io import UnsupportedOperation
 from pathlib import Path
 from time import monotonic
 from typing import IO, Any
@@ -23,11 +26,13 @@ from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines, require_jso
 from worker.cli.resources import open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
+    invalid_input_as_usage_error,
     require_confirmation,
     select_dead_letters,
 )
 from worker.operations import json_lines, letters
 from worker.operations.actions import OperatorActions
+from worker.operations.unclear_ids import require_letters_of_one_kind
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import escape_line, pretty_json
 from worker.runtime.units import format_count_with_noun
@@ -116,6 +121,10 @@ def purge_dead_letters(
         if older_than_days is not None:
             cutoff = database.now() - timedelta(days=older_than_days)
             selection = replace(selection, until=min(cutoff, selection.until or cutoff))
+        with invalid_input_as_usage_error():
+            require_letters_of_one_kind(
+                actions.component, actions.letters, selection, "--aggregate-type"
+            )
         total = actions.letters.count(selection)
         if total:
             require_confirmation(f"Delete {format_count_with_noun(total, 'dead letter')}?")
@@ -147,19 +156,26 @@ def export_dead_letters(output: IO[str], **filters: Any) -> None:
     """
     with open_operator_actions() as actions:
         lines = actions.export(select_dead_letters(actions.reader, **filters))
-        _create_owner_only_file(output.name)
+        _restrict_to_owner(output)
         output.writelines(lines)
 
 
-def _create_owner_only_file(file_name: str) -> None:
-    """Create the output file if necessary, and let only its owner read it."""
-    path = Path(file_name)
-    # The file may belong to another user. If it is not writable either, writing reports that.
-    with suppress(OSError):
-        if file_name != "-":
-            path.touch(0o600)
-        if path.is_file():
-            path.chmod(0o600)
+def _restrict_to_owner(output: IO[str]) -> None:
+    """Let only its owner read the output if that is a file, even one that a shell has opened."""
+    if output.name != "-":
+        # Nobody may open a new file before it has its mode. Opening it below reports any error.
+        with suppress(OSError):
+            Path(output.name).touch(0o600)
+    try:
+        descriptor = output.fileno()
+    except UnsupportedOperation:  # A program captures the output in memory.
+        return
+    mode = os.fstat(descriptor).st_mode
+    if stat.S_ISREG(mode) and mode & (stat.S_IRWXG | stat.S_IRWXO):
+        try:
+            os.fchmod(descriptor, 0o600)
+        except OSError as error:  # The file may be another user's, as under `sudo -u`.
+            click.echo(f"Others may read the output: chmod failed: {error.strerror}.", err=True)
 
 
 def import_dead_letters(source: IO[bytes]) -> None:

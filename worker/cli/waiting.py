@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -19,6 +19,7 @@ from worker.cli.aggregate_report import print_line
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
+    invalid_input_as_usage_error,
     require_confirmation,
     selected_aggregates,
 )
@@ -29,6 +30,7 @@ from worker.operations.command_json import waiting_json
 from worker.operations.command_view import CommandView
 from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
+from worker.operations.unclear_ids import require_commands_of_one_kind
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun, format_estimate
 from worker.settings import Settings
@@ -206,6 +208,7 @@ class _WaitingCommandSelection:
 
     ids: Sequence[UUID]
     select_all: bool
+    include_planned: bool | None
     cause: str | None
     failed: bool
     type: str | None
@@ -221,7 +224,8 @@ class _WaitingCommandSelection:
         if not is_valid:
             raise click.UsageError(
                 "Select commands either by IDs, or with --group or --all."
-                " --failed, --type, --since and --aggregate require --group or --all."
+                " --failed, --type, --since, --aggregate, --include-planned and --exclude-planned"
+                " require --group or --all."
             )
 
     @property
@@ -230,6 +234,7 @@ class _WaitingCommandSelection:
         return {
             "cause": self.cause,
             "failed": self.failed or None,
+            "include_planned": self.include_planned,
             "type": self.type,
             "since": self.since,
             "aggregate": self.aggregate,
@@ -242,6 +247,10 @@ class _WaitingCommandSelection:
             return list(dict.fromkeys(self.ids))
         aggregates = selected_aggregates(actions.component, self.aggregate, self.aggregate_type)
         matching = WaitingCommands(*actions.scope, self.type, self.since, aggregates, self.failed)
+        if self.include_planned is False:
+            matching = replace(matching, planned=False)
+        with invalid_input_as_usage_error():
+            require_commands_of_one_kind(matching, self.cause, "--aggregate-type")
         return matching.ids(self.cause)
 
 
@@ -250,7 +259,7 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
     selection = _WaitingCommandSelection(**options)
     with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
-        _report_planned_commands(actions, selection, ids)
+        _check_planned_commands(actions, selection, ids)
         if len(ids) > 1:
             commands = format_count_with_noun(len(ids), "command")
             require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
@@ -264,16 +273,21 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
         _require_named_commands_changed(actions, selection, unchanged_ids)
 
 
-def _report_planned_commands(
+def _check_planned_commands(
     actions: OperatorActions, selection: _WaitingCommandSelection, ids: Sequence[UUID]
 ) -> None:
-    """Say how many of the selected commands are only planned, unless the user has named one."""
-    if len(selection.ids) == 1:
+    """Refuse planned commands that only `--all` has selected. Count those among ids or a group."""
+    if len(selection.ids) == 1 or selection.include_planned is not None:
         return
     count = actions.waiting.count_in_state(ids, WaitState.PLANNED)
-    if count:
-        hint = "" if selection.ids else " --failed leaves them out."
-        click.echo(waiting.planned_commands_notice(count) + hint)
+    if not count:
+        return
+    notice = waiting.planned_commands_notice(count)
+    if not (selection.ids or selection.cause):
+        raise click.UsageError(
+            f"{notice} Nothing was changed. Give --include-planned or --exclude-planned."
+        )
+    click.echo(notice)
 
 
 def _report_paused_tasks(count: int) -> None:
@@ -287,7 +301,7 @@ def cancel_commands(**options: Any) -> None:
     selection = _WaitingCommandSelection(**options)
     with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
-        _report_planned_commands(actions, selection, ids)
+        _check_planned_commands(actions, selection, ids)
         announced_count = len(actions.waiting.tasks_that_may_have_run(ids))
         if announced_count:
             click.echo(tasks.cancelled_tasks_notice(announced_count))

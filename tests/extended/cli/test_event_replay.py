@@ -138,7 +138,7 @@ def test_a_duplicate_does_not_revive_a_cancelled_command(billing):
     first, second = letter_ids()
     billing.release()
     run("dead", "replay", first)
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     assert "has failed" in run("dead", "replay", second)
     assert billing.cents_by_order() == {}
     assert [letter["kind"] for letter in as_json("dead", "list")] == ["cancelled"]
@@ -218,7 +218,7 @@ def test_an_event_that_gives_a_task_is_stored_for_the_task_processes(billing):
     (task,) = as_json("waiting", "list")
     assert task["is_task"]
     assert task["id"] != letter["command_id"]
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     assert "This is a task" in run("dead", "replay", *letter_ids())
     found = as_json("forget", "7", "--aggregate-type", "balance", "--dry-run")
     assert found["rows"]["retries"] == 1

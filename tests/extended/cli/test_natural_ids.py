@@ -122,7 +122,17 @@ def test_waiting_commands_are_selected_by_aggregate(library):
     heading, row = on_terminal("waiting", "list", "--aggregate", "0").splitlines()
     assert "aggregate" in heading
     assert row.split()[3] == "0"  # after the id, the date and the time
-    run("waiting", "cancel", "--all", "--aggregate", "7", "--aggregate-type", "parcel", "--yes")
+    run(
+        "waiting",
+        "cancel",
+        "--all",
+        "--include-planned",
+        "--aggregate",
+        "7",
+        "--aggregate-type",
+        "parcel",
+        "--yes",
+    )
     assert set(sent.values()) - ids_of(as_json("waiting", "list")) == {sent["parcel", 7]}
 
 
@@ -142,7 +152,7 @@ def test_an_id_neither_steers_the_terminal_nor_is_markup(library):
 def test_dead_letters_are_selected_by_the_key_and_not_by_other_fields(library):
     sent = {(kind, id): create(library, kind, id, NEXT_YEAR) for kind, id in AGGREGATES}
     create(library, "invoice", 8, NEXT_YEAR, amount=7)
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     for (kind, id), command_id in sent.items():
         letters = as_json("dead", "list", "--aggregate", str(id), "--aggregate-type", kind)
         assert ids_of(letters, "command_id") == {command_id}

@@ -22,6 +22,7 @@ from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from tests.sample import same_ids
+from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.databases import on_sqlite
@@ -162,7 +163,7 @@ def test_a_task_has_failed_if_its_attempt_was_lost_or_replayed_even_after_a_move
     expected = {failed, str(lost.command_id), str(cancelled.command_id)}
     assert set(waiting_ids("--failed")) == expected
 
-    run("waiting", "move", "--all", "--type", CHARGE, "--to", "40d", "--yes")
+    run("waiting", "move", "--all", "--include-planned", "--type", CHARGE, "--to", "40d", "--yes")
     assert set(waiting_ids("--failed")) == expected
     assert str(running.command_id) in waiting_ids()
     groups = as_json("waiting", "groups", "--type", CHARGE)
@@ -188,9 +189,11 @@ def test_a_deadline_has_failed_but_a_blocked_command_has_not(firm):
 def test_a_bulk_action_says_how_many_commands_are_only_planned(firm, action):
     firm.register(0, 0, 0, 30, 30, 30)
     firm.fail_charges(3)
-    output = run("waiting", *action, "--all", "--type", CHARGE, input="y\n")
+    for type_ in (CHARGE, REMIND):
+        assert THREE_PLANNED in worker("waiting", *action, "--all", "--type", type_).stderr
+    ids = [item["id"] for item in as_json("waiting", "list", "--type", CHARGE)]
+    output = run("waiting", *action, *ids, input="y\n")
     assert output.index(THREE_PLANNED) < output.index("6 commands")
-    assert THREE_PLANNED in run("waiting", *action, "--all", "--type", REMIND, "--yes")
 
 
 @on_sqlite
@@ -208,6 +211,7 @@ def test_the_console_selects_failed_commands_and_counts_planned_ones(firm):
     assert answer.json() == {"hurried": 3}
     misspelled = firm.client.post("/waiting/now", data=fields | {"failed": "ja", "count": 6})
     assert misspelled.status_code == 422
+    fields["include_planned"] = 1
     answer = firm.client.post("/waiting/move", data=fields | {"to": "1h", "count": 6})
     assert answer.json() == {"moved": 6, "planned": 3}
 
@@ -216,7 +220,7 @@ def test_the_console_selects_failed_commands_and_counts_planned_ones(firm):
 def test_commands_and_tasks_that_are_moved_together_keep_their_order(firm, first_action):
     firm.register(30, 10, 0, 40, 20)
     run("waiting", *first_action, *reversed(waiting_ids()), "--yes")
-    run("waiting", "now", "--all", "--yes")
+    run("waiting", "now", "--all", "--include-planned", "--yes")
     firm.apply_due_commands()
     assert same_ids.APPLIED_DAYS == [0, 10, 20, 30, 40]
     bodies = [firm.claim(1)[0].message.body for _ in range(5)]
@@ -238,7 +242,7 @@ def test_no_command_has_overtaken_another_between_two_transactions(firm, monkeyp
 
     monkeypatch.setattr(rescheduling, "COMMANDS_PER_RESCHEDULE_TRANSACTION", 1)
     monkeypatch.setattr(rescheduling, "_move_in_one_transaction", commit_and_look)
-    run("waiting", *action, "--all", "--type", REMIND, "--yes")
+    run("waiting", *action, "--all", "--include-planned", "--type", REMIND, "--yes")
     assert seen_orders == [order] * 5
 
 
@@ -250,7 +254,7 @@ def test_forgetting_spares_another_kind_of_aggregate_with_the_same_uuid(firm):
     firm.forget(ID, "client")
     assert types_in("waiting", "list") == [EXPIRE, PRINT]
 
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     firm.forget(ID, "client")
     assert types_in("dead", "list") == [EXPIRE, PRINT]
     outcomes = [row["outcome"] for row in rows(firm.database, inbox) if row["outcome"]]
@@ -268,8 +272,10 @@ def test_an_aggregates_commands_and_dead_letters_are_selected_by_its_kind(firm):
     assert types_in("waiting", "list", "--aggregate", ID) == [EXPIRE, REMIND]
     assert types_in("waiting", "groups", *OF_CLIENT) == [REMIND]
     assert (reported("waiting"), reported("tasks")) == ([REMIND], [CHARGE])
-    assert "Cancelled 1 command" in run("waiting", "cancel", "--all", *OF_CLIENT, "--yes")
-    run("waiting", "cancel", "--all", "--yes")
+    assert "Cancelled 1 command" in run(
+        "waiting", "cancel", "--all", "--include-planned", *OF_CLIENT, "--yes"
+    )
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     assert types_in("dead", "list", *OF_CLIENT) == [REMIND]
     assert reported("letters") == [REMIND, CHARGE]
     assert EXPIRE not in on_terminal("show", "client", ID)
@@ -288,7 +294,7 @@ def test_a_command_of_an_unknown_type_belongs_to_the_kind_that_its_name_begins_w
     assert types_in("waiting", "list", "--aggregate", ID) == ["bill.New"]
     assert types_in("dead", "list") == []
 
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     firm.forget(ID, "client")
     assert types_in("dead", "list") == ["bill.New"]
 
@@ -342,7 +348,7 @@ def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
         f"/aggregate?id={ID}",
     ):
         assert REMIND in firm.page(url)
-    run("waiting", "now", "--all", "--yes")
+    run("waiting", "now", "--all", "--include-planned", "--yes")
     run("waiting", "cancel", reminder, "--yes")
     assert as_json("command", reminder)["aggregate_id"] == ID
     firm.forget(ID, "client")
@@ -354,7 +360,7 @@ def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
 def test_a_dead_letter_that_may_end_the_process_is_shown_and_replayed_undecoded(firm, kind):
     firm.register(30)
     same_ids.CREATED.clear()
-    run("waiting", "cancel", "--all", "--yes")
+    run("waiting", "cancel", "--all", "--include-planned", "--yes")
     firm.database.write(dead_letters.update().values(kind=kind))
     for letter in as_json("dead", "list"):
         run("dead", "show", str(letter["id"]))

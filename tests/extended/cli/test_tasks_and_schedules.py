@@ -139,7 +139,10 @@ def test_a_running_task_is_left_alone(hotel, monkeypatch):
     named = worker("waiting", "now", task_id)
     assert named.exit_code == 1
     assert "is a task that is running" in named.stderr
-    assert "Skipped 1 running task." in succeed("waiting", "move", "--all", "--to", "1h").stdout
+    assert (
+        "Skipped 1 running task."
+        in succeed("waiting", "move", "--all", "--include-planned", "--to", "1h").stdout
+    )
     assert rows(hotel.database, retries) == before
 
     status = read_json("command", task_id)

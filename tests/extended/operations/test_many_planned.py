@@ -190,7 +190,19 @@ def test_a_period_finds_a_new_deadline_and_says_if_it_may_miss_others(shop, monk
     assert OMITTED_PLANNED_NOTICE in worker("waiting", "groups", "--since", "1h").stderr
     assert (
         "Moved 3 commands."
-        in worker(*["waiting", "move", "--all", "--since", "1h", "--to", "9d", "--yes"]).output
+        in worker(
+            *[
+                "waiting",
+                "move",
+                "--all",
+                "--include-planned",
+                "--since",
+                "1h",
+                "--to",
+                "9d",
+                "--yes",
+            ]
+        ).output
     )
 
 

@@ -306,7 +306,7 @@ def test_each_shard_keeps_its_commands_of_a_schedule_and_runs_its_tasks(shards):
         shard.start("consume", HTTP_PORT=str(port), MAX_ATTEMPTS="1")
         shard.start("tasks")
         wait_for(lambda s=shard: s.count("retries") == 2, "the planned runs")
-        shard.call("waiting", "now", "--all", "--type=RunSchedule", "--yes")
+        shard.call("waiting", "now", "--all", "--include-planned", "--type=RunSchedule", "--yes")
 
     for shard, port, boxes in zip(shards, ports, (LOW_BOXES, HIGH_BOXES), strict=True):
         expected = dict.fromkeys(boxes, "yearly;scan;")

@@ -18,7 +18,8 @@ LIMIT_OPTION = Option(
 AGGREGATE_TYPE_OPTION = Option(
     ["--aggregate-type"],
     metavar="TYPE",
-    help="The type of the aggregate. Without it, all types that can have the id are meant.",
+    help="The type of the aggregate. Without it, all types that can have the id are meant,"
+    " but `dead purge` and the actions of `waiting` refuse an id that matches several.",
 )
 BEFORE_ID_OPTION = Option(
     ["--before"], type=int, metavar="ID", help="List only entries older than the entry with ID."

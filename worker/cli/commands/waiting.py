@@ -36,6 +36,12 @@ _COMMAND_SELECTION_CLI_PARAMETERS = (
         help="Select all waiting commands that match --failed, --type, --since and --aggregate.",
     ),
     Option(
+        ["--include-planned/--exclude-planned"],
+        default=None,
+        help="Also select the deadlines and tasks that are planned for later, or leave them out."
+        " If --all matches any, one of these options is required.",
+    ),
+    Option(
         ["--group", "cause"],
         metavar="GROUP",
         help="Select by cause, as listed by `waiting groups`.",
@@ -72,8 +78,8 @@ _make_waiting_due_now_cli_command = lazy_cli_command(
     "waiting:reschedule_commands",
     help="""Make waiting commands due immediately.
 
-    Without --failed, this includes deadlines and tasks that are planned for later. The commands
-    keep their order, and none overtakes a command that blocks it. A running task is left alone.
+    The commands keep their order, and none overtakes a command that blocks it. A running task is
+    left alone.
     """,
     params=_COMMAND_SELECTION_CLI_PARAMETERS,
 )

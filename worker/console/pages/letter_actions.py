@@ -26,6 +26,7 @@ from worker.operations.tasks import (
     is_task_letter,
     replayed_tasks_notice,
 )
+from worker.operations.unclear_ids import require_letters_of_one_kind
 from worker.runtime.exceptions import NotReplayable, StopRequested
 from worker.runtime.logs.logger import log
 
@@ -202,7 +203,9 @@ def purge_dead_letters(request: ConsoleRequest) -> Response:
             422, "up_to is required: the highest dead letter id. See /letters/chosen."
         )
     selection = replace(selection, up_to=max_letter_id)
-    _require_confirmed_dead_letter_count(request, request.app_state.dead_letters.count(selection))
+    state = request.app_state
+    require_letters_of_one_kind(state.component, state.dead_letters, selection, "aggregate_type")
+    _require_confirmed_dead_letter_count(request, state.dead_letters.count(selection))
     purged_count = sum(request.audited_actions().purge(selection))
     return request.redirect_or_json("/groups", purged=purged_count)
 

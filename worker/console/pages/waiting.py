@@ -27,6 +27,7 @@ from worker.operations.waiting import (
     OMITTED_PLANNED_NOTICE,
     explain_failed_cancel_or_reschedule,
     explain_group_wait,
+    planned_commands_notice,
     suggest_command_types,
 )
 from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
@@ -178,7 +179,10 @@ def cancel_commands(request: ConsoleRequest) -> Response:
 
 
 def _confirmed_ids(
-    request: ConsoleRequest, matching: WaitingCommands, cause: str | None
+    request: ConsoleRequest,
+    matching: WaitingCommands,
+    cause: str | None,
+    include_planned: bool | None,
 ) -> list[UUID]:
     """Return the ids of the matching commands, as far as the request has confirmed them.
 
@@ -189,7 +193,11 @@ def _confirmed_ids(
     """
     shown_at = request.parse_field("shown_at", TIME_FIELD)
     if shown_at is None:
+        if include_planned is False:
+            matching = replace(matching, planned=False)
         command_ids = matching.ids(cause)
+        if include_planned is None and cause is None:
+            _refuse_planned_commands(matching, command_ids)
         request.require_confirmed_count(len(command_ids))
         return command_ids
     count = request.parse_int_field("count", minimum=1)
@@ -202,6 +210,19 @@ def _confirmed_ids(
     within = matching.within and matching.within + age
     shown = replace(matching, within=within, planned=False, shown_at=shown_at)
     return shown.ids(cause)[:count]
+
+
+def _parse_include_planned(request: ConsoleRequest) -> bool | None:
+    """Return None only if the field is missing: JSON's `false` arrives as an empty field."""
+    if "include_planned" not in dict(request.fields):
+        return None
+    return bool(request.parse_field("include_planned", click.BOOL))
+
+
+def _refuse_planned_commands(waiting: WaitingCommands, command_ids: list[UUID]) -> None:
+    if count := waiting.count_in_state(command_ids, WaitState.PLANNED):
+        remedy = "Nothing was changed. Give 1 to include them, or 0 to leave them out."
+        raise invalid_field_error("include_planned", f"{planned_commands_notice(count)} {remedy}")
 
 
 def _change_selected_commands(
@@ -228,8 +249,11 @@ def _change_selected_commands(
         filters["type"] = request.field("type")
         filters["since"] = request.parse_field("since", DURATION_CLICK_TYPE)
         filters["cause"] = request.field("cause")
+        filters["include_planned"] = _parse_include_planned(request)
         matching = replace(waiting, type=filters["type"], within=filters["since"])
-        command_ids = _confirmed_ids(request, matching, filters["cause"])
+        command_ids = _confirmed_ids(
+            request, matching, filters["cause"], filters["include_planned"]
+        )
     planned_count = 0
     if len(requested_ids) != 1:
         planned_count = waiting.count_in_state(command_ids, WaitState.PLANNED)
