@@ -1,6 +1,7 @@
 """Deletes dead letters: at an operator's request, and when their retention has passed."""
 
 from collections.abc import Iterator
+from uuid import UUID
 
 import sqlalchemy as sa
 
@@ -32,11 +33,15 @@ def purge_in_batches(
         The number of dead letters that each transaction has deleted.
 
     Raises:
+        ValueError: `chosen.aggregate` is an integer or a text, and the types of its dead letters
+            are those of several kinds of aggregate, or of another than `chosen.aggregate_type`.
+            Nothing was deleted.
         PersistenceError: The database failed. Earlier transactions stay committed.
 
     Example:
         >>> deleted = sum(purge_in_batches(database, "shop", DeadLetterSelection(kind="invalid")))
     """
+    _require_one_kind(database, component, chosen)
     letter_id = dead_letters.c.id
     page_size = ROWS_PER_PURGE_TRANSACTION
     last_id = 0
@@ -56,6 +61,20 @@ def purge_in_batches(
         else:
             yield deleted_count
             last_id = page[-1].id
+
+
+def _require_one_kind(database: Database, component: str, chosen: DeadLetterSelection) -> None:
+    """Refuse an id that seat 7 and wallet 7 share. Without schemas, only the types tell that."""
+    if chosen.aggregate is None or isinstance(chosen.aggregate, UUID) or chosen.is_of_aggregate:
+        return
+    rows = SelectedDeadLetters(database, component, chosen).rows(dead_letters.c.type)
+    prefixes = {(row.type or "").rpartition(".")[0] for row in rows}
+    kinds = {*prefixes, chosen.aggregate_type or ""} - {"", "task"}
+    if len(kinds) > 1:
+        raise ValueError(
+            f"The id {chosen.aggregate} may mean {' or '.join(sorted(kinds))}. Nothing was deleted."
+            " Select the dead letters by `type` or by `ids`, since `aggregate_type` selects none."
+        )
 
 
 def dead_letter_purge_rule(*, unless: sa.ColumnElement[bool]) -> PurgeRule:

@@ -21,7 +21,7 @@ from persistence.engine.queries import (
 )
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.search.person_search import PersonSearch
-from persistence.search.personal_data import PersonalData, parse_column
+from persistence.search.personal_data import MessageData, parse_column
 from persistence.tables import outbox_publications
 
 MESSAGE_KIND_PUBLICATION = "publication"
@@ -241,7 +241,7 @@ def is_publication_of(aggregate: AggregateReference) -> sa.ColumnElement[bool]:
     )
 
 
-class _UnsentPersonalData(PersonalData):
+class _UnsentPersonalData(MessageData):
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         return (
             search.is_in_message(row.body, parse_column(row.properties))

@@ -1,0 +1,23 @@
+"""A program cannot purge the dead letters of two kinds of aggregate by one id."""
+
+import pytest
+
+from tests.extended.cli.library import Library
+from worker.api import DeadLetterSelection, purge_in_batches
+
+
+def test_an_id_of_two_kinds_is_refused(database, monkeypatch):
+    def purge(**criteria: str) -> int:
+        selection = DeadLetterSelection(aggregate=7, **criteria)
+        return sum(purge_in_batches(database, "tests", selection))
+
+    library = Library(database, monkeypatch)
+    library.deliver("invoice.IssueInvoice", invoice_id=7, amount="x")
+    library.deliver("parcel.PackParcel", parcel_id=7, weight="x")
+    for criteria in ({}, {"aggregate_type": "parcel"}):
+        with pytest.raises(ValueError, match="invoice or parcel"):
+            purge(**criteria)
+    assert purge(type="parcel.PackParcel") == 1
+    with pytest.raises(ValueError, match="invoice or parcel"):
+        purge(aggregate_type="parcel")
+    assert purge() == 1
