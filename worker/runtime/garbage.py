@@ -60,7 +60,11 @@ def _resident_bytes(statm_descriptor: int) -> int:
 def _release_free_memory() -> None:
     """Return free memory to the system. Otherwise new garbage would fill it unnoticed.
 
-    Only glibc needs to be asked. The GIL is kept, so that no new garbage counts as live memory.
+    glibc and tcmalloc need to be asked. The GIL is kept, so that no new garbage counts as live
+    memory.
     """
-    if trim := getattr(ctypes.PyDLL(None), "malloc_trim", None):
+    libraries = ctypes.PyDLL(None)
+    if release := getattr(libraries, "MallocExtension_ReleaseFreeMemory", None):
+        release()
+    elif trim := getattr(libraries, "malloc_trim", None):
         trim(ctypes.c_size_t(0))
