@@ -50,6 +50,41 @@ def test_a_message_that_hangs_its_reader_is_found_while_we_say_that_we_live(monk
     assert len(signs) > 3
 
 
+def take_a_gigabyte_at_once():
+    return bytes(2**30)
+
+
+def take_a_gigabyte_in_parts():
+    return [bytes(2**24) for _ in range(64)]
+
+
+def take_it_in_small_objects():
+    chain = None
+    for _ in range(10**6):
+        chain = (chain, bytes(400))
+
+
+@pytest.mark.parametrize(
+    "take", [take_a_gigabyte_at_once, take_a_gigabyte_in_parts, take_it_in_small_objects]
+)
+def test_a_message_that_takes_too_much_memory_is_found_although_its_error_is_caught(
+    take, monkeypatch
+):
+    def read(each: ReceivedMessage) -> None:
+        if each == MESSAGES[2]:
+            with suppress(Exception):
+                take()
+
+    monkeypatch.setattr(module, "MAX_GROWTH_BYTES", 32 * 10**6)
+    assert find_crashing_messages(MESSAGES, read, lambda: None) == {2}
+
+
+@pytest.mark.parametrize(("body_bytes", "taken"), [(10, 200 * 10**6), (2**24, 411 * 10**6)])
+def test_a_message_may_take_the_memory_that_its_size_explains(body_bytes, taken):
+    large = MESSAGES[0]._replace(body=bytes(body_bytes))
+    assert not find_crashing_messages([large], lambda _: bytes(taken), lambda: None)
+
+
 def test_no_child_is_left_behind():
     find_crashing_messages(MESSAGES, reading(1), lambda: None)
     with suppress(ChildProcessError):  # where nobody else has started any
