@@ -386,7 +386,7 @@ dead_letters = _table_with_serial_id(
     sa.Column("traceback", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     #: The times of the failed attempts.
     sa.Column("attempts", sa.JSON, nullable=False),
-    #: The message, with its original size. Of a body that was too large, the beginning is kept.
+    #: The message, with its original size. An old row may have only the beginning of its body.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("body_bytes", sa.Integer, nullable=False),
     sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),

@@ -127,7 +127,8 @@ def describe_json_output() -> list[str]:
 
 def describe_settings() -> list[str]:
     """Return the settings, with the meanings in their classes' docstrings and their defaults."""
-    names = [name for name in read_attributes(Settings) if name not in ("project_name", "team")]
+    without_variable = ("max_foreign_message_bytes", "project_name", "team")
+    names = [name for name in read_attributes(Settings) if name not in without_variable]
     variables = {name: name.upper() for name in names}
     defaults = _read_defaults(variables)
     console_defaults = {

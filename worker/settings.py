@@ -31,6 +31,8 @@ from worker.runtime.project import aggregates_module_name, load_aggregates_modul
 _COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
 _MAX_QUEUE_OR_EXCHANGE_NAME_BYTES = 250
+# The senders to a foreign queue know no limit of ours. Parsing so much JSON can take 100 MB.
+_DEFAULT_FOREIGN_MESSAGE_BYTES = 4 * 2**20
 _RETRY_DELAY_LIMIT_SECONDS = 1e6
 
 
@@ -94,7 +96,9 @@ class Settings(BrokerSettings):
             at random by up to a quarter.
         ordered_retries: Whether later commands of an aggregate wait for one that is being retried.
             With `SINGLE_ACTIVE_CONSUMER=false`, the default is false.
-        max_message_bytes: The size of the largest command that is accepted.
+        max_message_bytes: The size of the largest command or subscribed event that is accepted.
+            If it is unset, a foreign queue accepts 4 MiB.
+        max_foreign_message_bytes: `MAX_MESSAGE_BYTES` if that is set, or else 4 MiB.
         correlation_headers: The headers of a command that its handler can read, and that are
             copied to its events and log lines. Here, an empty value means none.
         allowed_senders: The broker users who may send each type of command.
@@ -122,6 +126,7 @@ class Settings(BrokerSettings):
     ordered_retries: bool = False
     retry_delays: tuple[float, ...]
     max_message_bytes: int
+    max_foreign_message_bytes: int = _DEFAULT_FOREIGN_MESSAGE_BYTES
     inbox_retention_days: float
     dead_letter_retention_days: float | None = None
     audit_retention_days: float | None = None
@@ -133,6 +138,11 @@ class Settings(BrokerSettings):
     correlation_headers: tuple[str, ...] = ("user-id", "session-id")
     allowed_senders: permissions.AllowedUsersByCommandType = field(default_factory=dict)
     team: TeamSettings = field(default_factory=TeamSettings)
+
+    @property
+    def max_body_bytes(self) -> int:
+        """The size above which no queue accepts a body, so that no tool needs all of it."""
+        return max(self.max_message_bytes, self.max_foreign_message_bytes)
 
     @property
     def heartbeat(self) -> int:
@@ -301,6 +311,7 @@ def read_settings() -> Settings:
         retry_delays=env.read_parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
         ordered_retries=env.bool("ORDERED_RETRIES", single_active_consumer is not False),
         max_message_bytes=sender.max_message_bytes,
+        max_foreign_message_bytes=env.int("MAX_MESSAGE_BYTES", _DEFAULT_FOREIGN_MESSAGE_BYTES),
         inbox_retention_days=env.float("INBOX_RETENTION_DAYS", 30, validate=_RETENTION_DAYS_RANGE),
         dead_letter_retention_days=env.float(
             "DEAD_LETTER_RETENTION_DAYS", None, validate=_RETENTION_DAYS_RANGE

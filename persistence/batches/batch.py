@@ -152,6 +152,7 @@ class Batch(AbstractContextManager["Batch"]):
         small_write = self.segment.take_small_write()
         self.segment.write()
         self._write_buffers(small_write)
+        self._run_write_step(partial(self.dead_letters.write_large, self.incoming.select_body))
         self.segment.check_versions()
         self._run_write_step(self.waiting.write_postponements)
         self._run_write_step(self.waiting.advance_wait_lists)

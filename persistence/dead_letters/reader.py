@@ -1,7 +1,9 @@
 """Read dead letters: in pages, by id, and in the order in which a replay sends them."""
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
+from io import BytesIO
 from itertools import islice
 from typing import Any
 
@@ -17,26 +19,19 @@ from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_REUSED_ID,
     TRUNCATED_BODY_BYTES,
     DeadLetterView,
+    body_slice,
     dead_letter_view_from_row,
+    select_letters,
+    select_with_body,
 )
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.queries import select_filtered_by_component
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES, select_filtered_by_component
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import RetryHeaders, replay_order_in
 
 _dead_letter_columns = dead_letters.c
-_truncated_body_sql_expression = sa.func.substr(
-    _dead_letter_columns.body, 1, TRUNCATED_BODY_BYTES, type_=sa.LargeBinary
-)
-_SELECT_WITH_SHORTENED_BODY = sa.select(
-    *(
-        _truncated_body_sql_expression.label("body")
-        if column is _dead_letter_columns.body
-        else column
-        for column in _dead_letter_columns
-    )
-)
+_SELECT_WITH_SHORTENED_BODY = select_with_body(body_slice(0, TRUNCATED_BODY_BYTES))
 _replay_origin_header_column = replay_order_in(_dead_letter_columns.properties).label("origin")
 
 
@@ -48,9 +43,14 @@ class DeadLetterReader:
     Args:
         database: The component's database.
         component: The component's name.
+        max_body_bytes: If it is given, `find`, `find_many` and `walk` return only the beginning of
+            a received body that is larger. Such a body can have hundreds of megabytes.
     """
 
-    def __init__(self, database: Database, component: str) -> None:
+    def __init__(
+        self, database: Database, component: str, max_body_bytes: int | None = None
+    ) -> None:
+        self._max_body_bytes = max_body_bytes
         self._database = database
         self._component_name = component
 
@@ -119,9 +119,24 @@ class DeadLetterReader:
             conditions = self._letters_matching_selection(
                 DeadLetterSelection(ids=tuple(batch))
             ).conditions()
-            yield from self._fetch_dead_letter_views(
-                sa.select(dead_letters).where(*conditions).order_by(_dead_letter_columns.id)
-            )
+            query = select_letters(self._max_body_bytes or MAX_QUERY_PAGE_BYTES)
+            query = query.where(*conditions).order_by(_dead_letter_columns.id)
+            for letter in self._fetch_dead_letter_views(query):
+                if letter.is_whole or self._max_body_bytes:
+                    yield letter
+                else:
+                    yield from self._with_whole_body(letter)
+
+    def _with_whole_body(self, letter: DeadLetterView) -> list[DeadLetterView]:
+        """Read a body in slices, which takes far less memory. Return nothing if it is gone."""
+        body = BytesIO()
+        while True:
+            query = sa.select(body_slice(body.tell(), MAX_QUERY_PAGE_BYTES))
+            rows = self._database.read(query.where(_dead_letter_columns.id == letter.id))
+            if not rows:
+                return []
+            if body.write(rows[0][0]) < MAX_QUERY_PAGE_BYTES:
+                return [replace(letter, body=body.getvalue())]
 
     def batches(self, ids: Sequence[int]) -> Iterator[list[int]]:
         """Split ids into batches whose dead letters fit into memory together.

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 
 from domain.ids import AggregateId
 from persistence.aggregates.reference import DeadMessage, has_id_in_field_or_header
-from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, body_slice
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.search.text_search import ColumnTextSearch
@@ -21,7 +21,9 @@ from persistence.tables import dead_letter_groups, dead_letters
 
 MAX_IDS_IN_AUDIT_ENTRY = 10  # of the ids that an operator names, the audit log records this many
 MAX_AUDITED_TEXT_LENGTH = 200  # characters of a search text that the audit log records
+MAX_SEARCHED_BODY_BYTES = 8 * 2**20  # A search takes several times the memory of its text.
 
+_SEARCHED_BODY = body_slice(0, MAX_SEARCHED_BODY_BYTES).label("body")
 _dead_letter_columns = dead_letters.c
 _dead_letter_group_columns = dead_letter_groups.c
 _HOLD_NOT_EXPIRED_SQL_CONDITION = _dead_letter_group_columns.held_until.is_(None) | (
@@ -37,7 +39,7 @@ class DeadLetterSelection:
     """A filter for dead letters. A dead letter must meet every criterion that is given.
 
     `text` and `aggregate` read each dead letter that meets the other criteria, so combine them
-    with others if there are very many.
+    with others if there are very many. They read the first 8 MiB of a body.
 
     Attributes:
         ids: The ids of the dead letters. If it is empty, any id matches.
@@ -237,7 +239,7 @@ class SelectedDeadLetters:
     ) -> Iterator[int]:
         """Yield the ids of the dead letters whose message passes a check, in the given order."""
         columns = _dead_letter_columns
-        query = sa.select(columns.id, columns.body, columns.properties, columns.kind)
+        query = sa.select(columns.id, _SEARCHED_BODY, columns.properties, columns.kind)
         for batch in paging.batch_ids_by_body_size(self._database, ids, columns.id):
             rows = self._database.read(query.where(columns.id.in_(batch)))
             matches = {
@@ -273,14 +275,12 @@ def _text_searches_of_selection(selection: DeadLetterSelection) -> list[ColumnTe
     if selection.aggregate is not None:
         # A command has its aggregate's id in the body, an event has it in the properties.
         properties = sa.cast(_dead_letter_columns.properties, sa.Text)
-        searches.append(
-            ColumnTextSearch(str(selection.aggregate), [_dead_letter_columns.body, properties])
-        )
+        searches.append(ColumnTextSearch(str(selection.aggregate), [_SEARCHED_BODY, properties]))
     if selection.text is not None:
         columns: list[sa.ColumnElement[Any]] = [
             _dead_letter_columns.reason,
             _dead_letter_columns.traceback,
-            _dead_letter_columns.body,
+            _SEARCHED_BODY,
         ]
         searches.append(ColumnTextSearch(selection.text, columns))
     return searches

@@ -1,15 +1,15 @@
 """A dead letter, its kinds, and how a transaction stores or locks it. Secrets are masked."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Row, bindparam, select
+from sqlalchemy import ColumnElement, LargeBinary, Row, Select, bindparam, case, func, select
 
 from persistence.config.masking import map_json_strings, mask_secrets
-from persistence.engine.bulk import InsertBuffer, update_rows
+from persistence.engine.bulk import InsertBuffer, check_affected_row_count, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.paging import without_index
@@ -19,7 +19,10 @@ from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import holds_foreign_event, holds_run
 
-TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
+TRUNCATED_BODY_BYTES = 64 * 1024  # the part of a body that is listed
+# A larger body gets a statement of its own. In the JSON of a batch, it would be copied many times.
+MAX_BATCHED_BODY_BYTES = 8 * 2**20
+_MAX_VALUE_BYTES = 2**30
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
 DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
@@ -50,9 +53,19 @@ DEAD_LETTER_KINDS = {
 }
 
 
+class CutRow(NamedTuple):
+    """The row of `incoming_commands` from which a dead letter gets its whole body."""
+
+    id: int
+    body_bytes: int
+
+
 @dataclass(frozen=True, slots=True)
 class DeadLetter:
-    """A message that will not be applied, and why: `kind` for programs, `reason` for people."""
+    """A message that will not be applied, and why: `kind` for programs, `reason` for people.
+
+    `cut_row` is set for an incoming command of which `command` has only the beginning.
+    """
 
     kind: str
     reason: str
@@ -62,8 +75,7 @@ class DeadLetter:
     errors: dict[str, list[str]] = field(default_factory=dict)
     traceback: str | None = None
     attempts: list[str] = field(default_factory=list)
-    is_too_large: bool = False  # so that only the beginning of its body is kept
-    body_bytes: int | None = None  # the size of the whole body, if `command` may lack its end
+    cut_row: CutRow | None = None
 
 
 @dataclass(frozen=True)
@@ -129,20 +141,45 @@ def _without_secrets(letter: Any) -> dict[str, Any]:
 class DeadLetterStore(InsertBuffer):
     _table = dead_letters
 
+    def __init__(self, transaction: Transaction, component: str) -> None:
+        super().__init__(transaction, component)
+        self._single_rows: list[tuple[dict[str, Any], CutRow | None]] = []
+
     def add(self, letter: DeadLetter) -> None:
-        kept = TRUNCATED_BODY_BYTES if letter.is_too_large else None
+        row = self._build_row(letter)
+        is_large = letter.cut_row or len(letter.command.body) > MAX_BATCHED_BODY_BYTES
+        if is_large or self._single_rows:  # Those behind a large one keep their order.
+            self._single_rows.append((row, letter.cut_row))
+        else:
+            self._rows.append(row)
+
+    def write_large(self, select_body_of_row: Callable[[int], ColumnElement[bytes]]) -> None:
+        """Insert the dead letters that `pending_inserts` lacks, each by a statement of its own."""
+        for row, cut_row in self._single_rows:
+            insert = dead_letters.insert().inline()
+            if cut_row:
+                whole = {"body": select_body_of_row(cut_row.id), "body_bytes": cut_row.body_bytes}
+                result = self._transaction.execute(insert.values(row | whole))
+            else:
+                result = self._transaction.execute(insert, row)
+            check_affected_row_count(dead_letters, 1, result.rowcount)
+        if self._single_rows and self._transaction.is_postgresql:
+            # libpq never shrinks its buffer. The pool replaces the connection at its next use.
+            self._transaction.connection.connection.invalidate(soft=True)
+
+    def _build_row(self, letter: DeadLetter) -> dict[str, Any]:
         row = {
             "component": self._component_name,
             "kind": letter.kind,
             "command_id": letter.command_id,
             "type": letter.type,
             "attempts": letter.attempts,
-            "body": letter.command.body[:kept],
-            "body_bytes": letter.body_bytes or len(letter.command.body),
+            "body": letter.command.body,
+            "body_bytes": len(letter.command.body),
             "properties": letter.command.properties,
             "died_at": self._transaction.database.now(),
         }
-        self._rows.append(row | masked_dead_letter_columns(letter))
+        return row | masked_dead_letter_columns(letter)
 
     def run_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
         """Return those of these command ids under which a run of a schedule is a dead letter."""
@@ -164,22 +201,46 @@ class DeadLetterStore(InsertBuffer):
         rows = self._transaction.read(_LOCK_EVENTS, parameters)
         return [dead_letter_view_from_row(row) for row in rows]
 
-    def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
+    def lock(
+        self, letter_ids: Iterable[int], max_body_bytes: int | None = None
+    ) -> dict[int, DeadLetterView]:
+        """Lock and read dead letters. Of a body above that size, only the beginning is read."""
         conditions = (
             without_index(_dead_letter_columns.component) == self._component_name,
             ColumnInListCondition(_dead_letter_columns.id),
         )
-        query = (
-            select(dead_letters)
-            .where(*conditions)
-            .order_by(_dead_letter_columns.id)
-            .with_for_update()
-        )
+        query = select_letters(max_body_bytes).where(*conditions)
+        query = query.order_by(_dead_letter_columns.id).with_for_update()
         rows = self._transaction.read(query, {"ids": list(letter_ids)})
         return {row.id: dead_letter_view_from_row(row) for row in rows}
 
 
 _dead_letter_columns = dead_letters.c
+
+
+def body_slice(start: int, size: int) -> ColumnElement[bytes]:
+    """Build an expression for so many bytes of a body, counted from 0."""
+    part = func.substr(_dead_letter_columns.body, start + 1, size)
+    return func.coalesce(part, b"", type_=LargeBinary)  # SQLite makes NULL of an empty body.
+
+
+def select_with_body(body: ColumnElement[bytes]) -> Select[Any]:
+    """Build a SELECT of all columns, with this expression as the body."""
+    others = [column for column in _dead_letter_columns if column is not _dead_letter_columns.body]
+    return select(*others, body.label("body"))
+
+
+def select_letters(max_body_bytes: int | None) -> Select[Any]:
+    """Build a SELECT that shortens the bodies above this size, unless they are outgoing ones."""
+    if max_body_bytes is None:
+        return select(dead_letters)
+    is_outgoing = _dead_letter_columns.kind == DEAD_LETTER_KIND_UNSENDABLE
+    is_small = func.length(_dead_letter_columns.body) <= min(max_body_bytes, _MAX_VALUE_BYTES)
+    beginning = body_slice(0, TRUNCATED_BODY_BYTES)
+    body = case((is_outgoing | is_small, _dead_letter_columns.body), else_=beginning)
+    return select_with_body(body)
+
+
 _LOCK_EVENTS = (
     select(dead_letters)
     .where(

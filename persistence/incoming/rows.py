@@ -37,6 +37,11 @@ class IncomingRow(NamedTuple):
     headers: bytes | None
     deliveries: int
 
+    @property
+    def is_cut(self) -> bool:
+        """Whether `body` lacks its end."""
+        return len(self.body) < self.body_bytes
+
 
 def row_columns(max_body_bytes: int, is_postgresql: bool) -> list[sa.ColumnElement[Any]]:
     """Build the columns of an `IncomingRow`, whose body is whole up to this size."""
@@ -66,6 +71,14 @@ def beginning_of(
     # SQLite keeps whatever it is given, also text that is not UTF-8.
     as_bytes = sa.cast(column, sa.LargeBinary)
     return sa.func.coalesce(sa.func.substr(as_bytes, one, size), as_bytes)  # An empty one is NULL.
+
+
+def select_whole_body(row_id: int, is_postgresql: bool) -> sa.ColumnElement[bytes]:
+    """Build the subquery for the bytes of a row's body, so that the database can copy them."""
+    body: sa.ColumnElement[bytes] = sa.cast(_columns.body, sa.LargeBinary)
+    if is_postgresql:
+        body = sa.func.convert_to(_columns.body, sa.literal_column("'UTF8'"))
+    return sa.select(body).where(_columns.id == row_id).scalar_subquery()
 
 
 def may_mention(command_id: UUID, length: int) -> sa.ColumnElement[bool]:

@@ -26,6 +26,7 @@ from persistence.incoming.rows import (
     may_mention,
     row_columns,
     select_first_rows,
+    select_whole_body,
 )
 from persistence.tables import incoming_commands
 
@@ -119,6 +120,10 @@ class IncomingStore:
         rows = self._transaction.read(_LOCK_ROWS, {"ids": list(row_ids)})
         self._locked_ids = {row.id for row in rows}
         return self._locked_ids
+
+    def select_body(self, row_id: int) -> sa.ColumnElement[bytes]:
+        """Build the subquery for the whole body of a row."""
+        return select_whole_body(row_id, self._transaction.is_postgresql)
 
     def delete(self, row_ids: Iterable[int]) -> None:
         """Delete those of the rows that `lock` has found."""

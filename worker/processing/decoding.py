@@ -177,7 +177,7 @@ class CommandDecoder:
         )._replace(delivery_tag=delivery_tag)
 
     def _parse_body(self, message: ReceivedMessage) -> dict[str, Any]:
-        if len(message.body) > OVERSIZED_BODY_PARSE_LIMIT_FACTOR * self._max_bytes:
+        if is_too_large_to_parse(message, self._max_bytes):
             raise too_large_error(len(message.body), self._max_bytes)
         try:
             return parse_json_body(message.body)
@@ -231,6 +231,11 @@ class CommandDecoder:
     def _command_id_field_name(self, message: ReceivedMessage) -> str:
         """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
         return self._codec.command_id_name(message.type or "", read_schema_version(message.headers))
+
+
+def is_too_large_to_parse(message: ReceivedMessage, max_message_bytes: int) -> bool:
+    """Tell whether a body must stay unread. Parsed JSON can take 25 times its size."""
+    return len(message.body) > OVERSIZED_BODY_PARSE_LIMIT_FACTOR * max_message_bytes
 
 
 def too_large_error(size: int, max_bytes: int) -> Undecodable:
@@ -296,7 +301,7 @@ def aggregate_of_message_type(component: Component, message: ReceivedMessage) ->
 def aggregate_id_in_body(component: Component, message: ReceivedMessage) -> AggregateId | None:
     """Return the aggregate's id as the JSON of a command has it, or None if it has no valid one."""
     version = read_schema_version(message.headers)
-    if version is None:
+    if version is None or is_too_large_to_parse(message, component.settings.max_message_bytes):
         return None
     try:
         content = parse_json_body(message.body)
@@ -313,6 +318,8 @@ def _reaches_project_code(component: Component, message: ReceivedMessage) -> boo
     command_class = component.codec.command_class(message.type or "", version)
     is_command = command_class in component.aggregate_by_command
     if not is_command and command_class not in component.handler_by_task:
+        return False
+    if is_too_large_to_parse(message, component.settings.max_message_bytes):
         return False
     try:
         parse_json_body(message.body)

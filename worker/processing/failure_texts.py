@@ -9,14 +9,13 @@ from pathlib import PurePath
 from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
-from persistence.dead_letters.store import DeadLetter
+from persistence.dead_letters.store import CutRow, DeadLetter
 from persistence.engine.errors import CommandRefused, PersistenceError
 from persistence.fingerprint import innermost_project_frame
 from persistence.processes.reports import HandlerTimeouts
-from persistence.waiting.kinds import FromEvent
 from schemas.errors import Undecodable
 from worker.amqp.wire import to_storable_text
-from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
+from worker.processing.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.processing.headers import storable_delay_header
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun
@@ -150,17 +149,13 @@ def build_dead_letter(
         errors=dict(errors or {}),
         attempts=list(attempts),
         traceback=None if error is None else masked_traceback(error),
-        is_too_large=_loses_end_of_body(item),
-        body_bytes=item.incoming.body_bytes if item.incoming else None,
+        cut_row=_cut_row_of(item),
     )
 
 
-def _loses_end_of_body(item: DecodedMessage) -> bool:
-    """Tell whether a body is too large to keep. A message of a foreign queue is kept whole."""
-    origin = item.message.origin
-    if isinstance(origin, FromEvent) and origin.queue:
-        return False
-    return isinstance(item.error, Undecodable) and item.error.kind == FAILURE_KIND_TOO_LARGE
+def _cut_row_of(item: DecodedMessage) -> CutRow | None:
+    row = item.incoming
+    return CutRow(row.id, row.body_bytes) if row and row.is_cut else None
 
 
 def build_timeout_dead_letter(item: DecodedMessage, timeouts: HandlerTimeouts) -> DeadLetter:

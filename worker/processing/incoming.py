@@ -55,7 +55,7 @@ def open_reader(database: Database, component_name: str, max_message_bytes: int)
 
 
 def body_bytes_to_read(max_message_bytes: int) -> int:
-    """Return how much of a body the decoder and a dead letter use."""
+    """Return how much of a body the decoder and a list of commands use."""
     return max(OVERSIZED_BODY_PARSE_LIMIT_FACTOR * max_message_bytes, TRUNCATED_BODY_BYTES) + 1
 
 
@@ -86,7 +86,7 @@ def message_from_row(row: IncomingRow, correlation_headers: Sequence[str]) -> Re
 
 def with_row(item: DecodedMessage, row: IncomingRow, max_message_bytes: int) -> DecodedMessage:
     """Add its row to a decoded message, so that the transaction that settles it deletes the row."""
-    if len(row.body) < row.body_bytes:  # The decoder has seen only the beginning.
+    if row.is_cut:  # The decoder has seen only the beginning.
         item = item._replace(error=too_large_error(row.body_bytes, max_message_bytes))
     return item._replace(incoming=row)
 

@@ -4,6 +4,7 @@ Their rows are converted by migrations, but no migration reaches a queue or can 
 """
 
 from datetime import datetime
+from hashlib import sha256
 from uuid import UUID
 
 from persistence.batches.batch import Batch
@@ -53,6 +54,8 @@ def message_matches_stored_digest(item: DecodedMessage, stored_digest: str) -> b
     """
     if stored_digest == item.digest or item.command is None:
         return stored_digest == item.digest
+    if stored_digest == sha256(item.message.body).hexdigest():  # It was too large to be parsed.
+        return True
     type_ = item.message.type or ""
     content = parse_json_body(item.message.body)
     if stored_digest == command_digest(type_, content, skip_normalization=True):

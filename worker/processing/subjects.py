@@ -23,7 +23,11 @@ from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.definition.entry import Entry
 from worker.definition.task_handler import derive_task_schemas
-from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
+from worker.processing.decoding import (
+    aggregate_id_in_body,
+    aggregate_of_message_type,
+    is_too_large_to_parse,
+)
 
 
 def subject_of_command(component: Component, command: Command) -> Subject | None:
@@ -63,6 +67,8 @@ def only_named_subject(component: Component, values: Iterable[tuple[str, Any]]) 
 
 def task_values(component: Component, task: ReceivedMessage) -> list[tuple[str, Any]]:
     """Return the values in a task's JSON, each with its field's name in Python, if known."""
+    if is_too_large_to_parse(task, component.settings.max_message_bytes):
+        return []
     try:
         content = parse_json_body(task.body)
     except Undecodable:  # A body that is no JSON has no fields.

@@ -285,9 +285,10 @@ class BatchTransaction:
         """Write the aggregates, the inbox, the outbox, waiting commands and dead letters."""
         batch = self._batch
         result = settled.result
-        batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
         with settled.settlement.runner.checking_follow_up_ids():
             batch.write()
+        # Only now, because a dead letter may have copied its body from there.
+        batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
         if self._component.definition.subscriptions:
             delete_letters_of_repeats(batch.dead_letters, _new_commands(result))
         if settled.settlement.waits.met_lock:

@@ -76,6 +76,7 @@ class EventTranslator:
         subscriptions = component.definition.subscriptions
         settings = component.settings
         self._max_bytes = settings.max_message_bytes
+        self._max_foreign_bytes = settings.max_foreign_message_bytes
         self._component = component
         self._types_of_other_shards = ownership.event_types_of_other_shards(component)
         self._encoder = FollowUpEncoder(component)
@@ -204,8 +205,9 @@ class EventTranslator:
             raise Undecodable("invalid", f"The function `id` has returned NO_ID. {NO_ID_ON_SHARDS}")
 
     def _read(self, message: ReceivedMessage, subscription: Subscription) -> object:
-        if len(message.body) > self._max_bytes:
-            reason = f"The body has {len(message.body)} bytes, more than {self._max_bytes}."
+        max_bytes = self._max_foreign_bytes if subscription.queue else self._max_bytes
+        if len(message.body) > max_bytes:
+            reason = f"The body has {len(message.body)} bytes, more than {max_bytes}."
             raise Undecodable(FAILURE_KIND_TOO_LARGE, reason)
         if subscription.is_raw:
             return raw_message_of(message)

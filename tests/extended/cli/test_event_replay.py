@@ -66,7 +66,6 @@ def test_an_event_that_was_too_large_takes_effect_when_it_is_repeated(consuming_
     for _ in range(2):
         billing.publish("a", amount)
     (letter_id,) = letter_ids()
-    assert "have its publisher repeat it" in refusal("dead", "replay", letter_id)
 
     billing.component.settings = replace(billing.component.settings, max_message_bytes=100_000)
     for _ in range(2):

@@ -169,7 +169,7 @@ def test_huge_and_unreadable_columns_harm_no_other_row(either_system):
         "SELECT kind, reason, body_bytes, length(body) FROM dead_letters ORDER BY id"
     )
     assert [kind for kind, *_ in letters] == ["too-large", "unknown-type", *["malformed"] * 3]
-    assert letters[0][1:] == (f"The body has {size} bytes, more than {2**20}.", size, 2**16)
+    assert letters[0][1:] == (f"The body has {size} bytes, more than {2**20}.", size, size)
     assert system.count("sample_things") == 2
 
 

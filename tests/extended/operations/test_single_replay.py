@@ -220,6 +220,7 @@ def test_what_can_be_read_by_now_is_replayed(scenario):
 
 def test_a_letter_whose_body_was_cut_is_not_replayed(scenario):
     scenario.processor.apply([read(CREATE, create(x="x" * 2**20))])
+    scenario.set(dead_letters, body=b"x" * TRUNCATED_BODY_BYTES)  # as 0.9 has stored it
     refused(scenario, "Only the beginning of its body was kept")
 
 

@@ -290,14 +290,13 @@ def test_a_dead_letter_says_when_it_died(database):
     assert before <= view.died_at <= database.now()
 
 
-@pytest.mark.parametrize(("is_too_large", "kept"), [(True, -5), (False, 0)])
-def test_a_body_is_cut_where_it_is_too_large_and_its_size_kept(database, is_too_large, kept):
+def test_a_body_is_kept_whole_and_only_its_beginning_is_listed(database):
     size = TRUNCATED_BODY_BYTES + 5
-    bury(database, letter(command=StoredCommand(b"x" * size), is_too_large=is_too_large))
+    bury(database, letter(command=StoredCommand(b"x" * size)))
     views = DeadLetterReader(database, TEST_COMPONENT_NAME)
     (listed,), (view,) = views.newest(ALL_DEAD_LETTERS, 10), views.walk(ALL_DEAD_LETTERS)
     assert (len(listed.body), listed.body_bytes) == (TRUNCATED_BODY_BYTES, size)
-    assert (len(view.body), view.body_bytes) == (size + kept, size)
+    assert (len(view.body), view.body_bytes) == (size, size)
 
 
 def test_dead_letters_are_listed_the_newest_first(database):

@@ -192,7 +192,11 @@ def test_an_exchange_of_the_broker_can_be_a_foreign_event_exchange(read):
 
 
 def test_every_setting_has_its_variable():
-    names = set(Settings.__dataclass_fields__) - {"project_name", "team"}
+    names = set(Settings.__dataclass_fields__) - {
+        "max_foreign_message_bytes",
+        "project_name",
+        "team",
+    }
     assert {name.lower() for name in VARIABLES} == names
 
 

@@ -71,7 +71,8 @@ def _waiting_commands(component: Component, database: Database) -> _PlacedMessag
 def _dead_letters(component: Component, database: Database) -> _PlacedMessages:
     """Yield the dead letters that were once readable commands."""
     name = component.settings.component_name
-    for letter in DeadLetterReader(database, name).walk(ALL_DEAD_LETTERS):
+    reader = DeadLetterReader(database, name, component.settings.max_body_bytes)
+    for letter in reader.walk(ALL_DEAD_LETTERS):
         message = message_from_stored_command(StoredCommand(letter.body, letter.properties))
         is_command = not (message.is_foreign_event or is_outgoing(letter.properties))
         if is_command and letter.is_whole and letter.kind not in _FAILURE_KINDS_REFUSED_ON_ARRIVAL:
