@@ -32,7 +32,7 @@ class RawMessage(Envelope):
     Example:
         ```python
         def translate(old: RawMessage) -> Pay:
-            payment = old.read(Payment, gzip.decompress(old.body))
+            payment = old.read(Payment, old.body.decode("latin-1"))
             return Pay(order_id=payment.order_id)
         ```
     """

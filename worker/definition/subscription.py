@@ -47,7 +47,8 @@ NO_ID: Final = _NoId.NO_ID
 
 Each delivery gets a new id, so the message takes effect *at least* once. It takes effect twice if
 its sender repeats it, or if the consumer is killed or cut off between a commit and its
-acknowledgement. That doubles one batch at most, and an orderly stop doubles nothing.
+acknowledgement, which doubles a batch. A crash of the broker doubles more: a classic queue keeps up
+to 2,048 acknowledgements in memory. An orderly stop doubles nothing.
 
 Never use a hash of the body instead. Equal messages would count as repeats, so "grant, revoke,
 grant, revoke" would lose its last two. Shards cannot use `NO_ID`.
@@ -197,7 +198,8 @@ class Subscription:
         The active consumer reads it on a connection of its own, and needs only the permission to
         read it. It never declares, binds or changes the queue, and subscribes when that has had no
         consumer for two seconds. The function gets every message, whatever its type and version,
-        and also if this component has published it. A dead letter keeps the whole body.
+        and also if this component has published it. A message may have 4 MiB, or
+        `MAX_MESSAGE_BYTES` if that is set.
 
         Shards and `SINGLE_ACTIVE_CONSUMER=false` refuse such an entry.
 

@@ -39,13 +39,13 @@ async def send_by_aio_pika(url, name, order_id):
         await channel.default_exchange.publish(aio_pika.Message(body), name)
 
 
-def send_by_celery(url, name, task, order_id):
+def send_by_celery(url, name, task, order_id, **options):
     with (
         celery.Celery(broker=url, set_as_current=False) as app,
         app.connection_for_write() as connection,
     ):
         arguments = {"order_id": order_id, "name": SECRET}
-        app.send_task(task, kwargs=arguments, queue=name, connection=connection)
+        app.send_task(task, kwargs=arguments, queue=name, connection=connection, **options)
 
 
 def test_each_publisher_and_format_is_read_and_no_body_is_logged(system, queues):
@@ -75,3 +75,17 @@ def test_each_publisher_and_format_is_read_and_no_body_is_logged(system, queues)
         assert owner.places() == {1: paid * 2, 2: paid, 3: paid, 4: paid, 5: paid, 6: ["7+8"]}
     assert all(SECRET.encode() in body for (body,) in system.query("SELECT body FROM dead_letters"))
     assert "Zoltan" not in consumer.log()
+
+
+def test_a_task_that_needs_a_celery_worker_is_not_run(system, queues):
+    url, queue = system.amqp_url, queues["celery"]
+    follower = celery.signature("shop.ship")
+    needs = [{"countdown": 3600}, {"expires": 3600}, {"link": follower}, {"chain": [follower]}]
+    for options in needs:
+        send_by_celery(url, queue, "shop.pay", 1, **options)
+    send_by_celery(url, queue, "shop.pay", 2)
+    with owner_of(system) as owner:
+        owner.consume(AGGREGATES=listings.__name__)
+        wait_for(lambda: 2 in owner.places(), "the plain task")
+        assert owner.places() == {2: ["paid"]}
+    assert system.count("dead_letters") == len(needs)
