@@ -28,6 +28,8 @@ class Senders:
     def __init__(self, owner):
         self.owner = owner
         self.system = owner.system
+        # SQLite runs in the consumer, and makes one more copy of a value than libpq.
+        self.further_megabytes = 100 if self.system.database_url.startswith("sqlite") else 0
         self.queues = {
             "commands": self.system.queue,
             "subscription": f"{self.system.name}.subscriptions",
@@ -64,7 +66,8 @@ class Senders:
 
     def consume(self, **settings):
         consumer = self.owner.consume(**PROJECT, **settings)
-        resource.prlimit(consumer.pid, resource.RLIMIT_DATA, (512 * MB, 512 * MB))
+        limit = (512 + self.further_megabytes) * MB  # It counts reserved memory, too.
+        resource.prlimit(consumer.pid, resource.RLIMIT_DATA, (limit, limit))
         return consumer
 
     def wait_for_places(self, consumer, count):
@@ -82,11 +85,9 @@ class Senders:
         )
 
     def assert_peak(self, consumer):
-        # SQLite runs in the consumer, and makes one more copy of a value than libpq.
-        limit = 450 if self.system.database_url.startswith("sqlite") else 350
         peak = peak_memory(consumer.pid) // MB
         print(f"The consumer has reached {peak} MB.")
-        assert peak < limit
+        assert peak < 350 + self.further_megabytes
 
 
 @pytest.fixture
