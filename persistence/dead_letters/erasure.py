@@ -6,10 +6,12 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence.dead_letters.selection import MAX_SEARCHED_BODY_BYTES
 from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_REUSED_ID,
     DEAD_LETTER_KIND_UNSENDABLE,
     PUBLICATION_PROPERTY,
+    body_slice,
 )
 from persistence.engine.database import Database
 from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages, without_index
@@ -33,6 +35,18 @@ class _DeadMessages(MessageData, DeletableData):
 
     def _name_message(self, row: sa.Row[Any]) -> str:
         return f"dead letter {row.key_id}"
+
+    def _select(self, dialect_name: str) -> sa.Select[Any]:
+        """Select only the beginning of a huge body, unless it is one that `redact` may rewrite."""
+        is_outgoing = dead_letters.c.kind == DEAD_LETTER_KIND_UNSENDABLE
+        beginning = body_slice(0, MAX_SEARCHED_BODY_BYTES + 1)
+        body = sa.case((is_outgoing, dead_letters.c.body), else_=beginning).label("body")
+        columns = super()._select(dialect_name).selected_columns
+        return sa.select(*(body if column.name == "body" else column for column in columns))
+
+    def _is_searchable(self, row: sa.Row[Any]) -> bool:
+        is_cut = row.kind != DEAD_LETTER_KIND_UNSENDABLE and len(row.body) > MAX_SEARCHED_BODY_BYTES
+        return not is_cut and super()._is_searchable(row)
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         properties = parse_column(row.properties)

@@ -163,8 +163,9 @@ class DeadLetterStore(InsertBuffer):
             else:
                 result = self._transaction.execute(insert, row)
             check_affected_row_count(dead_letters, 1, result.rowcount)
-        if self._single_rows and self._transaction.is_postgresql:
-            # libpq never shrinks its buffer. The pool replaces the connection at its next use.
+        if self._single_rows:
+            # libpq never shrinks its buffer, and SQLite keeps the parameters of a statement.
+            # So the pool replaces the connection at its next use.
             self._transaction.connection.connection.invalidate(soft=True)
 
     def _build_row(self, letter: DeadLetter) -> dict[str, Any]:

@@ -147,7 +147,10 @@ class MessageData(PersonalData):
     def _name_unsearched(self, page: Rows, owned: Rows) -> list[str]:
         owned_ids = {row.key_id for row in owned}
         others = (row for row in page if row.key_id not in owned_ids)
-        return [self._name_message(row) for row in others if not is_searchable(row.body)]
+        return [self._name_message(row) for row in others if not self._is_searchable(row)]
+
+    def _is_searchable(self, row: sa.Row[Any]) -> bool:
+        return is_searchable(row.body)
 
     def _read_searched_columns(self, database: Database, component_name: str) -> Iterator[Rows]:
         key = self._table.c.id

@@ -50,6 +50,7 @@ class IntakeHarness:
             call=lambda method, **arguments: method(**arguments, callback=None),
         )
         broker.count_unread_deliveries = lambda tag: 0
+        broker.watch_held_bytes = lambda count: None
         self.intake = Intake(broker, "q", 7)
         self._tag = 0
 

@@ -3,6 +3,7 @@
 import socket
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
+from operator import attrgetter
 from time import monotonic
 from typing import Any
 
@@ -23,6 +24,8 @@ SECONDARY_CONNECTION_TIMEOUT_SECONDS = 2.0
 BROKER_REPLY_POLL_SECONDS = 0.5
 CLOSE_TIMEOUT_SECONDS = 5.0
 MAX_SOCKET_PEEK_BYTES = 2**22
+# A connection whose large body has to wait still reads so often, or the broker would close it.
+WAITING_BODY_READ_INTERVAL_SECONDS = 0.25
 
 
 class Broker(AbstractContextManager["Broker"]):
@@ -124,6 +127,12 @@ class Broker(AbstractContextManager["Broker"]):
         """The monotonic time at which data last arrived from the broker."""
         return self._connection.last_received_at
 
+    @property
+    def is_receiving_new_large_body(self) -> bool:
+        """Whether a large body has begun to arrive, and is no redelivery."""
+        connection = self._connection
+        return connection.large_body_began_at is not None and not connection.is_redelivering
+
     def count_unread_deliveries(self, consumer_tag: str) -> int:
         """Count the deliveries that wait in the socket's buffer. Thread-safe; always 0 with TLS."""
         transport: Any = self._connection._transport
@@ -144,10 +153,25 @@ class Broker(AbstractContextManager["Broker"]):
         """Run one iteration of pika's I/O loop, without raising if the connection is lost."""
         for connection in self._loop_connections:
             connection.flush()
+        self._receive_large_bodies_in_turn()
         timer = self._loop.call_later(timeout, lambda: None)  # Limits how long `poll` blocks.
         self._loop.poll()
         self._loop.process_timeouts()
         self._loop.remove_timeout(timer)
+
+    def _receive_large_bodies_in_turn(self) -> None:
+        """Slow down a large body while another connection has one. Both may not fit into memory."""
+        receiving = [each for each in self._loop_connections if each.large_body_began_at]
+        receiving.sort(key=attrgetter("large_body_began_at"))
+        for connection in receiving:
+            others = (each for each in self._loop_connections if each is not connection)
+            has_turn = connection is receiving[0] and not any(each.is_full for each in others)
+            is_due = monotonic() - connection.last_received_at > WAITING_BODY_READ_INTERVAL_SECONDS
+            connection.set_reading(has_turn or is_due)
+
+    def watch_held_bytes(self, count_held_bytes: Callable[[], int]) -> None:
+        """Take a function that tells the size of this connection's unacknowledged messages."""
+        self._connection.watch_held_bytes(count_held_bytes)
 
     def flush(self) -> None:
         """Write as many buffered frames as the socket takes now. The next `step` reports a loss.

@@ -2,18 +2,21 @@
 
 import re
 import struct
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from io import BytesIO
 from time import monotonic
 from typing import Any
 
 from pika import BasicProperties
 from pika.adapters.select_connection import SelectConnection
-from pika.frame import Header, Method
+from pika.frame import Body, Header, Method
 from pika.spec import FRAME_BODY, FRAME_HEADER, FRAME_METHOD, Basic
 
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 SOCKET_CHUNK_BYTES = 65536  # for one read from the socket, or one write to it
+LARGE_BODY_BYTES = 8 * 2**20
 
 # An AMQP frame has a type (1 byte), a channel (2), a payload size (4), the payload and an end byte.
 _FRAME_OVERHEAD_BYTES = 8
@@ -56,18 +59,31 @@ _ADVICE_BY_ERROR_PATTERN = {
 }
 
 
+@dataclass
+class _LargeBody:
+    """A body whose frames are arriving. pika would join a list of them, and so hold it twice."""
+
+    size: int
+    began_at: float = field(default_factory=monotonic)
+    received: BytesIO = field(default_factory=BytesIO)
+
+
 class BufferedConnection(SelectConnection):
     """A pika connection that reads and writes in large chunks, instead of frame by frame.
 
     Attributes:
         alarm: Why the broker blocks publishing, such as `low on memory`. None if it does not.
+        is_redelivering: Whether the latest message of several body frames is a redelivery.
         last_received_at: The monotonic time at which data last arrived.
     """
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         self._unsent_frames: list[bytes] = []
         self._incomplete_frame = b""
+        self._large_body_by_channel: dict[int, _LargeBody] = {}
+        self._count_held_bytes: Callable[[], int] = lambda: 0
         self.alarm: str | None = None
+        self.is_redelivering = False
         self.last_received_at = monotonic()
         super().__init__(*arguments, **options)
         self.add_on_connection_blocked_callback(self._on_blocked)
@@ -80,6 +96,44 @@ class BufferedConnection(SelectConnection):
         # With pika's 4096 bytes, every few messages would cost a system call.
         transport._MAX_RECV_BYTES = SOCKET_CHUNK_BYTES
         super()._proto_connection_made(transport)
+
+    def _proto_connection_lost(self, error: Any) -> None:
+        self._large_body_by_channel.clear()
+        super()._proto_connection_lost(error)
+
+    @property
+    def large_body_began_at(self) -> float | None:
+        """The monotonic time since which a large body is arriving, if any is."""
+        bodies = self._large_body_by_channel.values()
+        return min(body.began_at for body in bodies) if bodies else None
+
+    @property
+    def is_full(self) -> bool:
+        """Whether its unacknowledged messages take as much memory as a large body."""
+        return self._count_held_bytes() > LARGE_BODY_BYTES
+
+    def watch_held_bytes(self, count_held_bytes: Callable[[], int]) -> None:
+        self._count_held_bytes = count_held_bytes
+
+    def set_reading(self, is_allowed: bool) -> None:
+        """Let the I/O loop read from the socket, or make it leave the data there."""
+        transport: Any = self._transport
+        transport._MAX_CONSUME_BYTES = type(transport)._MAX_CONSUME_BYTES if is_allowed else 0
+
+    def _deliver_frame_to_channel(self, value: Any) -> None:
+        """Pass a frame on to pika, but all frames of a large body as one."""
+        channel = value.channel_number
+        if isinstance(value, Method) and isinstance(value.method, Basic.Deliver):
+            self.is_redelivering = value.method.redelivered
+        elif isinstance(value, Header) and value.body_size > LARGE_BODY_BYTES:
+            self._large_body_by_channel[channel] = _LargeBody(value.body_size)
+        elif isinstance(value, Body) and (body := self._large_body_by_channel.get(channel)):
+            body.received.write(value.fragment)
+            if body.received.tell() < body.size:
+                return
+            del self._large_body_by_channel[channel]
+            value = Body(channel, body.received.getvalue())  # This makes no copy.
+        super()._deliver_frame_to_channel(value)
 
     def _on_data_available(self, data_in: bytes) -> None:
         """Split received bytes into frames. Dispatch whole deliveries; leave the rest to pika."""

@@ -67,6 +67,7 @@ class Intake:
         self._is_stopped = False
         self._unacknowledged: dict[int, Delivery] = {}  # by tag, in the order of arrival
         self._not_yet_taken: deque[Delivery] = deque()
+        broker.watch_held_bytes(lambda: self.unacknowledged_bytes)
         self._channel: Channel = broker.channel()
         cancelled = BrokerUnavailable(f"the broker cancelled our consumer of {queue}")
         self._channel.add_on_cancel_callback(lambda _: broker.mark_failed(cancelled))
@@ -307,6 +308,7 @@ class ForeignQueueIntake(EventIntake):
         self._broker.step()
         # Returned messages come first, unless a classic queue has priorities. That drops none.
         has_new_message = self._newest_tag > self._last_suspect_tag
+        has_new_message |= self._broker.is_receiving_new_large_body
         since = self._subscribed_at if has_new_message else self._broker.last_received_at
         is_full = self.unacknowledged_bytes >= MAX_BATCH_BYTES and not self.holds_first_suspects
         if is_full or monotonic() - since > FIRST_DELIVERIES_WAIT_SECONDS:

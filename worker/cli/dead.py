@@ -23,7 +23,7 @@ from worker.cli import printing
 from worker.cli.actions import open_operator_actions
 from worker.cli.commands.dead import DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines, require_json_lines
-from worker.cli.resources import open_read_only_database
+from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
     invalid_input_as_usage_error,
@@ -83,8 +83,10 @@ def list_dead_letters(limit: int, before: int | None, **filters: Any) -> None:
 
 def show_dead_letter(letter_id: int) -> None:
     """Print all fields of one dead letter."""
-    with open_read_only_database() as (database, component_name):
-        letter = letters.find_letter(DeadLetterReader(database, component_name), letter_id)
+    settings = load_settings_and_logging()
+    with open_read_only_database(settings) as (database, component_name):
+        reader = DeadLetterReader(database, component_name, settings.max_body_bytes)
+        letter = letters.find_letter(reader, letter_id)
     audit_message_content_access(letters=[letter.id])
     item = letters.describe_dead_letter(letter)
     omitted = set(_MULTILINE_DEAD_LETTER_FIELDS)
@@ -182,7 +184,7 @@ def import_dead_letters(source: IO[bytes]) -> None:
     """Store the dead letters of an exported file, and report the lines that are invalid."""
     problems: list[str] = []
     with open_operator_actions() as actions:
-        max_body_bytes = actions.component.settings.max_message_bytes
+        max_body_bytes = actions.component.settings.max_body_bytes
         max_line_bytes = (
             MAX_JSON_BYTES_PER_BODY_BYTE * max_body_bytes + MAX_DEAD_LETTER_METADATA_BYTES
         )

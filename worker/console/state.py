@@ -66,7 +66,9 @@ class ConsoleState:
         self.read_database = settings.open_database(
             deadline=self._query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
         )
-        self.dead_letters = DeadLetterReader(self.read_database, self.component_name)
+        self.dead_letters = DeadLetterReader(
+            self.read_database, self.component_name, settings.max_body_bytes
+        )
         self.dead_letter_groups = DeadLetterGroups(self.read_database, self.component_name)
         self.waiting_commands = WaitingCommands(self.read_database, self.component_name)
         self.operations = OperationStore(self.read_database, self.component_name)

@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
+from itertools import chain
 from time import monotonic, sleep
 from typing import Any
 from uuid import UUID, uuid4
@@ -39,7 +40,7 @@ from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_a
 from worker.operations.correcting import with_corrected_body
 from worker.operations.erasure import declarations_of
 from worker.operations.incoming import open_incoming_search
-from worker.operations.json_lines import to_json_line
+from worker.operations.json_lines import json_line_in_parts
 from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.replaying import (
     Replay,
@@ -82,7 +83,8 @@ class OperatorActions:
         self._component_name = component.settings.component_name
         self.scope = (component.database, self._component_name)
         self.reader = reader or component.database
-        self.letters = DeadLetterReader(self.reader, self._component_name)
+        max_bytes = component.settings.max_body_bytes
+        self.letters = DeadLetterReader(self.reader, self._component_name, max_bytes)
         self.groups = DeadLetterGroups(*self.scope)
         self.waiting = WaitingCommands(*self.scope)
         self.actor = actor or os_user_name()
@@ -194,7 +196,8 @@ class OperatorActions:
     def export(self, selection: DeadLetterSelection) -> Iterator[str]:
         """Export the selected dead letters as unmasked JSON Lines, without deleting them."""
         self.record("dead export", **selection.described())
-        return (f"{to_json_line(letter)}\n" for letter in self.letters.walk(selection))
+        whole_letters = DeadLetterReader(self.reader, self._component_name).walk(selection)
+        return chain.from_iterable(map(json_line_in_parts, whole_letters))
 
     def import_letters(self, letters: Iterable[DeadLetterView], file_name: str) -> tuple[int, int]:
         """Import exported dead letters. Return how many were stored, and how many were given."""

@@ -101,6 +101,12 @@ def _read_for_replay(
     letter: DeadLetterView,
     read: Callable[[Component, StoredCommand], DecodedMessage],
 ) -> DecodedMessage | None:
+    max_bytes = component.settings.max_body_bytes
+    if letter.body_bytes > max_bytes and not is_outgoing(letter.properties):
+        raise NotReplayable(
+            f"It still cannot be read (too-large): The body has {letter.body_bytes} bytes. Raise"
+            " MAX_MESSAGE_BYTES, also for the consumer."
+        )
     event = stored_foreign_event(letter)
     if event is not None:
         if not letter.is_whole:

@@ -3,6 +3,8 @@
 import json
 import re
 from base64 import b64decode, b64encode
+from codecs import iterdecode
+from collections.abc import Iterator
 from dataclasses import asdict
 from datetime import UTC, datetime
 from types import GenericAlias
@@ -16,6 +18,7 @@ from schemas.fields.json_numbers import to_int_if_whole
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 
+_BODY_PART_BYTES = 3 * 2**18  # a multiple of three, so that the parts of Base64 can be joined
 # The database refuses NUL and lone surrogates, which would fail the whole batch of an import.
 _NUL_OR_SURROGATE_PATTERN = re.compile("[\0\ud800-\udfff]")
 # The type of each field of a dead letter that needs no conversion from JSON.
@@ -35,13 +38,36 @@ def to_json_line(letter: DeadLetterView) -> str:
     Returns:
         A JSON object on one line, without a newline. A body that is not UTF-8 is in `body_base64`.
     """
+    return "".join(json_line_in_parts(letter)).removesuffix("\n")
+
+
+def json_line_in_parts(letter: DeadLetterView) -> Iterator[str]:
+    """Yield the line of `to_json_line` with its newline, and never copy a large body at once."""
     fields = asdict(letter)
-    body = fields.pop("body")
+    del fields["body"]
+    if _is_utf8(letter.body):
+        name = "body"
+        texts = iterdecode(_parts_of(letter.body), "utf-8")
+    else:
+        name = "body_base64"
+        texts = (b64encode(part).decode() for part in _parts_of(letter.body))
+    yield json_text(fields | {name: ""}).removesuffix('"}')
+    yield from (json_text(text)[1:-1] for text in texts)
+    yield '"}\n'
+
+
+def _parts_of(body: bytes) -> Iterator[bytes]:
+    for start in range(0, len(body), _BODY_PART_BYTES):
+        yield body[start : start + _BODY_PART_BYTES]
+
+
+def _is_utf8(body: bytes) -> bool:
     try:
-        fields["body"] = body.decode()
+        for _ in iterdecode(_parts_of(body), "utf-8"):
+            pass
     except UnicodeDecodeError:
-        fields["body_base64"] = b64encode(body).decode()
-    return json_text(fields)
+        return False
+    return True
 
 
 def from_json_line(line: str) -> DeadLetterView:

@@ -115,7 +115,8 @@ class Replay:
     ) -> None:
         self._component = component
         self._component_name = component.settings.component_name
-        self._letters = DeadLetterReader(component.database, self._component_name)
+        max_bytes = component.settings.max_body_bytes
+        self._letters = DeadLetterReader(component.database, self._component_name, max_bytes)
         self._operations = OperationStore(component.database, self._component_name)
         self._letter_ids = ids
         self._report_progress = watch

@@ -73,7 +73,7 @@ class DeadLetterResender:
         drop_reasons: dict[int, str] = {}
         dates: dict[int, datetime] = {}
         with self.component.open_batch() as batch:
-            letters = batch.dead_letters.lock(letter_ids)
+            letters = batch.dead_letters.lock(letter_ids, self.component.settings.max_body_bytes)
             for letter_id in letter_ids:
                 if letter_id not in letters:
                     skip_reasons[letter_id] = f"There is no dead letter {letter_id}."

@@ -66,7 +66,7 @@ class Senders:
 
     def consume(self, **settings):
         consumer = self.owner.consume(**PROJECT, **settings)
-        limit = (512 + self.further_megabytes) * MB  # It counts reserved memory, too.
+        limit = 512 * 2**20  # It counts reserved memory, too.
         resource.prlimit(consumer.pid, resource.RLIMIT_DATA, (limit, limit))
         return consumer
 

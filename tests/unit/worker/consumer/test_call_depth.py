@@ -72,6 +72,7 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     broker = SimpleNamespace(
         lost=None, channel=lambda: channel, call=lambda method, **arguments: method(**arguments)
     )
+    broker.watch_held_bytes = lambda count: None
     intake = Intake(broker, "q", 7)
     consumer = Consumer(parts, StopFlag(1), Health(sqlite, 30))
     batches = LoopParts(parts, intake=intake).loop
