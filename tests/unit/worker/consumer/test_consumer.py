@@ -52,6 +52,8 @@ class FakeBatches:
 
 
 class FakeBroker:
+    blocked = False
+
     def __init__(self) -> None:
         self.steps = 0
         self.error: Exception | None = None

@@ -10,11 +10,11 @@ from uuid import uuid4
 import pytest
 from click.testing import CliRunner
 from prometheus_client import generate_latest
+from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.inbox.senders import SenderCountKey, add_sender_counts, read_sender_counts
-from persistence.tables import senders
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
@@ -111,12 +111,12 @@ def test_whatever_a_sender_is_called_can_be_stored(harness):
 
 def test_what_cannot_be_written_is_kept_for_the_next_time(harness):
     harness.hear(app_id="shop")
-    senders.drop(harness.database.engine)
+    harness.database.write(text("ALTER TABLE senders RENAME TO away"))
     try:
         with capture_logs() as logs:
             harness.senders.write()
     finally:
-        senders.create(harness.database.engine)
+        harness.database.write(text("ALTER TABLE away RENAME TO senders"))
     assert [line["event"] for line in logs] == ["senders were not written yet"]
     assert harness.counted() == {(1, "shop"): 1}
 
