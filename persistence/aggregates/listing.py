@@ -6,7 +6,6 @@ from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.sql import operators
 
 from domain.ids import AggregateId
 from persistence.aggregates.converted_fields import as_declared
@@ -35,13 +34,14 @@ def is_stored_as_json(column: sa.Column[Any]) -> bool:
     )
 
 
-def binds_in_two_ways(connection: sa.Connection, column: sa.ColumnElement[Any], value: Any) -> bool:
-    """Tell whether a column's type adds a random part to a value, so that no row would equal it."""
+def binds_in_two_ways(
+    connection: sa.Connection, column: sa.ColumnElement[Any], value: Any, compared: Any
+) -> bool:
+    """Tell whether a row with this value would differ from what a filter compares it with."""
     if value is None or not is_custom(column.type):
         return False
-    bound_type = column.type.coerce_compared_value(operators.eq, value)
-    # The database compares them, because a type may also encrypt in SQL.
-    is_equal = sa.literal(value, bound_type) == sa.literal(value, bound_type)
+    # The database compares them, because a type may also encrypt or decrypt in SQL.
+    is_equal = sa.literal(value, column.type) == compared
     return connection.scalar(sa.select(is_equal)) is False
 
 
@@ -101,10 +101,10 @@ class ViewPageReader:
     ) -> None:
         for value in values:
             try:
-                self._bind(name, value)
+                parameter = self._bind(name, value)
             except UnfitFilter:  # Building the condition decides whether that is an error.
                 continue
-            if binds_in_two_ways(connection, self._mapping.column(name), value):
+            if binds_in_two_ways(connection, self._mapping.column(name), value, parameter):
                 raise UnfitFilter(explain_random_column(name))
 
     def _first_field_of_index(

@@ -71,8 +71,9 @@ class SQLViews(Views[V]):
     def _require_comparable(self, equal: dict[str, Any]) -> None:
         # An id with a random part would fail every command, so `find` pays for no check.
         for name in self._custom_names.intersection(equal) - {"id"}:
+            value = equal[name]
             with translate_driver_errors(), self._database.engine.connect() as connection:
-                is_random = binds_in_two_ways(connection, self._columns[name], equal[name])
+                is_random = binds_in_two_ways(connection, self._columns[name], value, value)
             if is_random:
                 raise ValueError(explain_random_column(name))
 

@@ -44,9 +44,9 @@ class _DeadMessages(MessageData, DeletableData):
         columns = super()._select(dialect_name).selected_columns
         return sa.select(*(body if column.name == "body" else column for column in columns))
 
-    def _is_searchable(self, row: sa.Row[Any]) -> bool:
+    def _is_searchable(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         is_cut = row.kind != DEAD_LETTER_KIND_UNSENDABLE and len(row.body) > MAX_SEARCHED_BODY_BYTES
-        return not is_cut and super()._is_searchable(row)
+        return not is_cut and super()._is_searchable(row, search)
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         properties = parse_column(row.properties)
@@ -77,6 +77,12 @@ class _DeadMessages(MessageData, DeletableData):
 
 
 DEAD_LETTER_PERSONAL_DATA = _DeadMessages(dead_letters, dead_letters.c.kind)
+
+
+def is_unparsed_letter(max_parsed_bytes: int) -> sa.ColumnElement[bool]:
+    """Return the condition that a received message is too large for its aggregate to be read."""
+    is_large = dead_letters.c.body_bytes > min(max_parsed_bytes, MAX_SEARCHED_BODY_BYTES)
+    return is_large & (dead_letters.c.kind != DEAD_LETTER_KIND_UNSENDABLE)
 
 
 def _is_in_publication(body: bytes, properties: dict[str, Any], search: PersonSearch) -> bool:

@@ -33,9 +33,9 @@ def purge_in_batches(
         The number of dead letters that each transaction has deleted.
 
     Raises:
-        ValueError: `chosen.aggregate` is an integer or a text, and the types of its dead letters
-            are those of several kinds of aggregate, or of another than `chosen.aggregate_type`.
-            Nothing was deleted.
+        ValueError: `chosen.aggregate` is an integer or a text, and its dead letters may be those of
+            several kinds of aggregate. They must have one type, or types that begin with
+            `chosen.aggregate_type` and a dot. Nothing was deleted.
         PersistenceError: The database failed. Earlier transactions stay committed.
 
     Example:
@@ -68,12 +68,16 @@ def _require_one_kind(database: Database, component: str, chosen: DeadLetterSele
     if chosen.aggregate is None or isinstance(chosen.aggregate, UUID) or chosen.is_of_aggregate:
         return
     rows = SelectedDeadLetters(database, component, chosen).rows(dead_letters.c.type)
-    prefixes = {(row.type or "").rpartition(".")[0] for row in rows}
-    kinds = {*prefixes, chosen.aggregate_type or ""} - {"", "task"}
-    if len(kinds) > 1:
+    types = {row.type or "" for row in rows}
+    if chosen.aggregate_type:
+        is_clear = all(each.startswith(f"{chosen.aggregate_type}.") for each in types)
+    else:
+        is_clear = len(types) <= 1
+    if not is_clear:
         raise ValueError(
-            f"The id {chosen.aggregate} may mean {' or '.join(sorted(kinds))}. Nothing was deleted."
-            " Select the dead letters by `type` or by `ids`, since `aggregate_type` selects none."
+            f"The id {chosen.aggregate} selects the types {', '.join(sorted(types))}, which may be"
+            " those of other kinds of aggregate. Nothing was deleted. Select by `type` or by `ids`,"
+            " and without `aggregate_type`."
         )
 
 

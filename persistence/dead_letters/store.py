@@ -6,7 +6,18 @@ from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, LargeBinary, Row, Select, bindparam, case, func, select
+from sqlalchemy import (
+    ColumnElement,
+    LargeBinary,
+    Row,
+    Select,
+    bindparam,
+    case,
+    func,
+    literal,
+    select,
+)
+from sqlalchemy.dialects.postgresql import aggregate_order_by
 
 from persistence.config.masking import map_json_strings, mask_secrets
 from persistence.engine.bulk import InsertBuffer, check_affected_row_count, update_rows
@@ -20,8 +31,9 @@ from persistence.tables import dead_letters
 from persistence.waiting.encoding import holds_foreign_event, holds_run
 
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of a body that is listed
-# A larger body gets a statement of its own. In the JSON of a batch, it would be copied many times.
+# A larger body gets statements of its own. In the JSON of a batch, it would be copied many times.
 MAX_BATCHED_BODY_BYTES = 8 * 2**20
+_BODY_PART_BYTES = 4 * 2**20
 _MAX_VALUE_BYTES = 2**30
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
@@ -153,20 +165,47 @@ class DeadLetterStore(InsertBuffer):
         else:
             self._rows.append(row)
 
-    def write_large(self, select_body_of_row: Callable[[int], ColumnElement[bytes]]) -> None:
-        """Insert the dead letters that `pending_inserts` lacks, each by a statement of its own."""
+    def write_large(
+        self, select_body_of_row: Callable[[int], ColumnElement[bytes]], alive: Callable[[], None]
+    ) -> None:
+        """Insert the dead letters that `pending_inserts` lacks. Call `alive` between statements."""
         for row, cut_row in self._single_rows:
-            insert = dead_letters.insert().inline()
             if cut_row:
                 whole = {"body": select_body_of_row(cut_row.id), "body_bytes": cut_row.body_bytes}
-                result = self._transaction.execute(insert.values(row | whole))
+                self._insert(row | whole)
+            elif self._transaction.is_postgresql and len(row["body"]) > MAX_BATCHED_BODY_BYTES:
+                self._insert_in_parts(row, alive)
             else:
-                result = self._transaction.execute(insert, row)
-            check_affected_row_count(dead_letters, 1, result.rowcount)
-        if self._single_rows:
-            # libpq never shrinks its buffer, and SQLite keeps the parameters of a statement.
-            # So the pool replaces the connection at its next use.
+                self._insert(row)
+            alive()
+        if self._single_rows and not self._transaction.is_postgresql:
+            # SQLite keeps the parameters of a statement, so the pool must replace the connection.
             self._transaction.connection.connection.invalidate(soft=True)
+
+    def _insert_in_parts(self, row: dict[str, Any], alive: Callable[[], None]) -> None:
+        """Send a body as rows that are never committed, and let the server join them.
+
+        On a slow network, one statement would exceed its deadline at each try.
+        """
+        part_ids = []
+        for start in range(0, len(row["body"]), _BODY_PART_BYTES):
+            part = row["body"][start : start + _BODY_PART_BYTES]
+            part_ids.append(self._insert(row | {"body": part}))
+            alive()
+        columns = _dead_letter_columns
+        joined = func.string_agg(columns.body, aggregate_order_by(literal(b""), columns.id))
+        body = select(joined).where(columns.id.in_(part_ids)).scalar_subquery()
+        self._insert(row | {"body": body})
+        self.delete_by_ids(part_ids)
+
+    def _insert(self, row: dict[str, Any]) -> int:
+        # A cached statement would keep the values that it was first built with.
+        expressions = {name: each for name, each in row.items() if isinstance(each, ColumnElement)}
+        values = {name: each for name, each in row.items() if name not in expressions}
+        insert = dead_letters.insert().values(expressions).returning(_dead_letter_columns.id)
+        ids = self._transaction.execute(insert, values).scalars().all()
+        check_affected_row_count(dead_letters, 1, len(ids))
+        return int(ids[0])
 
     def _build_row(self, letter: DeadLetter) -> dict[str, Any]:
         row = {

@@ -26,11 +26,6 @@ def is_row_of_person(row: IncomingRow, search: PersonSearch) -> bool:
     return search.is_in_message(row.body, properties) or search.is_in_document(row.headers or b"")
 
 
-def is_read_whole(row: IncomingRow) -> bool:
-    """Tell whether a search sees all of a row's body."""
-    return len(row.body) >= row.body_bytes
-
-
 def delete_incoming_rows(database: Database, row_ids: Iterable[int]) -> None:
     """Delete rows. For one that a consumer is settling, wait until its transaction has ended."""
     # One at a time, so that no lock is held while waiting. The newest go first, so that a consumer

@@ -16,6 +16,7 @@ from persistence.aggregates.reference import AggregateReference
 from persistence.dead_letters.erasure import (
     DEAD_LETTER_PERSONAL_DATA,
     is_letter_of_commands,
+    is_unparsed_letter,
     read_dead_follow_ups,
 )
 from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
@@ -36,7 +37,6 @@ from persistence.inbox.senders import SENDER_PERSONAL_DATA
 from persistence.incoming.erasure import (
     INCOMING_TABLE_NAME,
     delete_incoming_rows,
-    is_read_whole,
     is_row_of_person,
 )
 from persistence.incoming.rows import IncomingRow
@@ -156,11 +156,11 @@ class PersonalDataEraser:
         """Count the person's incoming and waiting commands, and unsent messages."""
         return self._find(_PENDING, self._incoming.all_rows()).rows.total()
 
-    def count_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Counter[str]:
+    def find_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Findings:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
         with translate_driver_errors(), self._read_database.engine.connect() as connection:
             existing = [each for each in tables if has_table(connection, each)]
-        return self._find(aggregate_personal_data(existing)).rows
+        return self._find(aggregate_personal_data(existing))
 
     def erase(self) -> None:
         """Erase the person's rows, except waiting and unsent messages, and redact all others."""
@@ -194,7 +194,7 @@ class PersonalDataEraser:
             findings.rows[INCOMING_TABLE_NAME] += 1
             if aggregate := self._incoming.find_aggregate(row):
                 findings.incoming[Subject(aggregate.type, str(aggregate.id))] += 1
-        elif not is_read_whole(row):
+        elif row.is_cut:
             findings.unsearched.append(f"{INCOMING_TABLE_NAME} row {row.id}")
 
     def _erase(self, table: PersonalData, pages: Pages) -> None:
@@ -233,6 +233,7 @@ class AggregateDataEraser(PersonalDataEraser):
         aggregate: The aggregate.
         mapping: The mapping of its kind. An application service has none.
         letters: The selection of the dead letters that name it.
+        max_parsed_bytes: The size above which that selection does not parse a body.
         is_task_naming: Tells whether a waiting task names the aggregate.
     """
 
@@ -246,21 +247,33 @@ class AggregateDataEraser(PersonalDataEraser):
         aggregate: AggregateReference,
         mapping: Mapping | None,
         letters: DeadLetterSelection,
+        max_parsed_bytes: int,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
         search = _AggregateParameterSearch(aggregate)
         super().__init__(database, component_name, read_database, incoming, search)
         self._aggregate = aggregate
         self._mapping = mapping
+        self._max_parsed_bytes = max_parsed_bytes
         self._scope = read_database, component_name
         self._waiting = RowsOfAggregate(*self._scope, aggregate, is_task_naming)
         self._letters = SelectedDeadLetters(*self._scope, letters)
 
-    def count_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Counter[str]:
+    def find(self) -> Findings:
+        """Search all tables, and name the other dead letters whose aggregate cannot be read."""
+        findings = super().find()
+        letters = DEAD_LETTER_PERSONAL_DATA
+        pages = letters.where(*self._scope, is_unparsed_letter(self._max_parsed_bytes))
+        if ids := {row.key_id for page in pages for row in page.owned}:
+            ids -= {row.key_id for page in self._matching_pages(letters) for row in page.owned}
+        findings.unsearched += [f"dead letter {letter_id}" for letter_id in sorted(ids)]
+        return findings
+
+    def find_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Findings:
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
         if self._mapping is None:
-            return Counter()
-        return count_rows_of_aggregate(*self._scope, self._aggregate, self._mapping)
+            return Findings()
+        return Findings(count_rows_of_aggregate(*self._scope, self._aggregate, self._mapping))
 
     def erase(self) -> None:
         """Erase the aggregate's rows, except waiting and unsent messages."""

@@ -28,6 +28,7 @@ from persistence.search.text_search import (
     REDACTION_PLACEHOLDER,
     PersonalDataSearch,
     Reading,
+    is_searchable,
     with_decompressed,
 )
 
@@ -60,9 +61,10 @@ _TWO_LETTERS_OF_ONE_NAME = re.compile("[a-z][a-z_-]|[_-][a-z]")
 _TWO_LETTERS_OF_ONE_WORD = re.compile("[A-Za-z][a-z]|[A-Z][A-Z]")  # This one reads the case.
 _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 # A mail address, or else a word, which may have several parts, as `O'Brien-Lee` or `47.11` do.
-_PART = r"(?:[dlo]['\u2019])?\w+"
+# An apostrophe joins too, but not in `Ann's` or in Python's `b'Ann'`. So does a decimal comma.
+_PART = r"(?:(?![bru]')\w+['\u2019](?!s\b))*\w+(?:(?<=\d),\d+)*"
 _ADDRESS_OR_WORD = re.compile(
-    rf"{_PART}(?:[-.+]+{_PART})*@\w+(?:[-.]+\w+)* | {_PART}(?:[-.]{_PART})*",
+    rf"{_PART}(?:[-.+&]+{_PART})*@\w+(?:[-.]+\w+)* | {_PART}(?:[-.]{_PART})*",
     re.VERBOSE | re.IGNORECASE,
 )
 
@@ -186,6 +188,8 @@ class PersonSearch:
         self._only_whole = only_whole
         self._text = PersonalDataSearch(text)
         self._folded_text = text.casefold()
+        self._dotted_digits = _digits_and_dots(text)
+        self._fits_latin_1 = all(ord(character) < 256 for character in text)
         self._declarations = declarations
         self._is_short = len(text) <= MAX_SHORT_NAME_CHARACTERS
         self._is_id = bool(self._text.uuid or _HEX_TOKEN.fullmatch(text))
@@ -210,6 +214,10 @@ class PersonSearch:
     def is_in_type(self, type_: str) -> bool:
         """Tell whether a sender has put the person's data where the name of a type belongs."""
         return self._count(self._words_in_type(type_))
+
+    def can_search(self, body: bytes) -> bool:
+        """Tell whether a search sees all of a body."""
+        return is_searchable(body, accepts_latin_1=self._fits_latin_1)
 
     def is_in_routing_key(self, key: str) -> bool:
         return self._count(self._words_in_routing_key(key))
@@ -486,13 +494,21 @@ class PersonSearch:
         return [span for span in spans if not any(_is_inside_span(wholes, edge) for edge in span)]
 
     def _describe_match(self, reading: Reading, start: int, end: int) -> _Match:
+        longer_word = _longer_word_around(reading, start, end)
+        # Digits match in any groups, but `12345.67` and `192.168.11.1` differ by their dots.
+        if not longer_word and _digits_and_dots(reading.folded[start:end]) != self._dotted_digits:
+            longer_word = _as_written(reading)[start:end]
         return _Match(
             word=_word_around(reading, start, end),
             is_word=not any(_is_inside_word(reading, edge) for edge in (start, end)),
             is_whole=not any(_is_inside_name(reading.folded, edge) for edge in (start, end)),
             # Nobody else has a UUID, whatever stands beside it.
-            longer_word=None if self._is_id else _longer_word_around(reading, start, end),
+            longer_word=None if self._is_id else longer_word,
         )
+
+
+def _digits_and_dots(text: str) -> str:
+    return re.sub(r"[^0-9.]", "", text)
 
 
 def _add_words(counts: Counter[str], words: set[str]) -> None:

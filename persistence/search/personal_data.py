@@ -17,7 +17,6 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.lookups import ByKey
 from persistence.engine.paging import IDS_PER_PAGE, batch_ids_by_body_size, read_query_in_pages
 from persistence.search.person_search import PersonSearch
-from persistence.search.text_search import is_searchable
 
 # Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
@@ -70,7 +69,7 @@ class PersonalData:
                     owned.append(row)
                 elif self._redacted_columns(row, search):
                     quoting.append(row)
-            unsearched = self._name_unsearched(page, owned)
+            unsearched = self._name_unsearched(page, owned, search)
             if owned or quoting or unsearched:
                 yield FoundRows(owned, quoting, unsearched)
 
@@ -102,7 +101,7 @@ class PersonalData:
         """Return the new value of each column whose errors or remarks mention the person."""
         return {}
 
-    def _name_unsearched(self, page: Rows, owned: Rows) -> list[str]:
+    def _name_unsearched(self, page: Rows, owned: Rows, search: PersonSearch) -> list[str]:
         return []
 
     def _read_searched_columns(self, database: Database, component_name: str) -> Iterator[Rows]:
@@ -144,13 +143,13 @@ class MessageData(PersonalData):
         """Return the name by which an operator finds the message."""
         return f"{self.name} row {row.key_id}"
 
-    def _name_unsearched(self, page: Rows, owned: Rows) -> list[str]:
+    def _name_unsearched(self, page: Rows, owned: Rows, search: PersonSearch) -> list[str]:
         owned_ids = {row.key_id for row in owned}
         others = (row for row in page if row.key_id not in owned_ids)
-        return [self._name_message(row) for row in others if not self._is_searchable(row)]
+        return [self._name_message(row) for row in others if not self._is_searchable(row, search)]
 
-    def _is_searchable(self, row: sa.Row[Any]) -> bool:
-        return is_searchable(row.body)
+    def _is_searchable(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        return search.can_search(row.body)
 
     def _read_searched_columns(self, database: Database, component_name: str) -> Iterator[Rows]:
         key = self._table.c.id

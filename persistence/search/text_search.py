@@ -47,9 +47,10 @@ _GZIP_EXTRA_FLAG = 4
 _GZIP_TEXT_FLAGS = (8, 16)  # a file name, and a comment
 _GZIP_OR_ZLIB = 32 + zlib.MAX_WBITS
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
-_XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|amp|apos|quot|lt|gt);")
+_XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|[A-Za-z]{2,8});")
 _URL_ESCAPE = re.compile("%[0-9a-fA-F]{2}")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0e-\x1a\x1c-\x1f]")  # but no white space or ESC
+_UPPER_CONTROL_CHARACTER = re.compile(r"[\x80-\x9f]")  # as in MessagePack or a Windows encoding
 _CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
 _UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
 _BACKSLASH_ESCAPE_PATTERN = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
@@ -213,29 +214,44 @@ class ColumnTextSearch(NamedTuple):
             yield from (row_id for row_id in batch if row_id in matches)
 
 
-def is_searchable(body: bytes) -> bool:
-    """Tell whether a search sees all of a body: it is text, or unpacks to a few megabytes of it."""
+def is_searchable(body: bytes, *, accepts_latin_1: bool) -> bool:
+    """Tell whether a search sees all of a body: it is text, or unpacks to a few megabytes of it.
+
+    Other encodings of one byte look like Latin-1, so accept that only for a text that it can hold.
+    """
+    parts = _unpack_whole(body)
+    return parts is not None and all(
+        _is_unicode_text(part) or (accepts_latin_1 and _is_latin_1_text(part)) for part in parts
+    )
+
+
+def _unpack_whole(body: bytes) -> Sequence[bytes] | None:
+    """Return a body, or its content and the bytes behind that. None if the content is too long."""
     if not body.startswith((_GZIP_PREFIX, *_ZLIB_PREFIXES)):
-        return _is_text(body)
+        return [body]
     stream = zlib.decompressobj(_GZIP_OR_ZLIB)
     try:
         content = stream.decompress(body, MAX_DECOMPRESSED_BYTES)
     except zlib.error:  # It is damaged, or only begins like a compressed one.
-        return _is_text(body)
-    return stream.eof and _is_text(content) and _is_text(stream.unused_data)
+        return [body]
+    return [content, stream.unused_data] if stream.eof else None
 
 
-def _is_text(data: bytes) -> bool:
+def _is_unicode_text(data: bytes) -> bool:
     # This kind of decoder accepts a text that was cut off within a character.
     decoder = codecs.getincrementaldecoder(json.detect_encoding(data))()
     try:
-        text = decoder.decode(data)
+        return not _CONTROL_CHARACTER.search(decoder.decode(data))
     except UnicodeError:
-        accented_count = len(data.translate(None, _ASCII_BYTES))
-        if accented_count > MAX_SHARE_OF_ACCENTED_LETTERS * len(data):
-            return False
-        text = data.decode("latin-1")
-    return not _CONTROL_CHARACTER.search(text)
+        return False
+
+
+def _is_latin_1_text(data: bytes) -> bool:
+    text = data.decode("latin-1")
+    if _CONTROL_CHARACTER.search(text) or _UPPER_CONTROL_CHARACTER.search(text):
+        return False
+    accented_count = len(data.translate(None, _ASCII_BYTES))
+    return accented_count <= MAX_SHARE_OF_ACCENTED_LETTERS * len(data)
 
 
 def with_decompressed(value: str | bytes) -> tuple[str | bytes, ...]:
@@ -327,10 +343,19 @@ def _possible_unescapings(text: str) -> Iterator[str]:
         # UTF-16 that was read byte by byte has a NUL beside each Latin letter.
         text = text.replace("\0", "")
         yield text
+    plain_text = text
     if "&" in text and _XML_REFERENCE.search(text):
-        yield _XML_REFERENCE.sub(lambda reference: html.unescape(reference[0]), text)
+        plain_text = _XML_REFERENCE.sub(lambda reference: html.unescape(reference[0]), text)
+        yield plain_text
     if "\\" not in text:
         return
+    yield from _possible_backslash_readings(text)
+    if '"' not in text and "'" not in text:
+        # Escapes stand in quotes. So `CORP\tina` most likely has no tab.
+        yield plain_text
+
+
+def _possible_backslash_readings(text: str) -> Iterator[str]:
     # Outside JSON a backslash can mean anything, so also try the text without backslashes.
     yield text.replace("\\", "")
     with_unicode_decoded, escape_count = _UNICODE_ESCAPE.subn(_escaped_character, text)

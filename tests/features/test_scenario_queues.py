@@ -3,6 +3,7 @@
 import json
 from dataclasses import dataclass, replace
 from decimal import Decimal
+from functools import partial
 
 import pytest
 
@@ -192,3 +193,18 @@ def test_what_cannot_work_is_refused_at_the_start(entries, changes, words):
 def test_a_queue_needs_a_name():
     with pytest.raises(DefinitionError, match="The queue of a subscription must be printable"):
         Subscription.of_queue("", translate)
+
+
+def test_a_function_can_return_the_default_id_and_so_trust_it(world_with):
+    def default_id(e: RawMessage) -> str:
+        return "\0".join([e.exchange, e.routing_key, e.type or "", e.message_id])
+
+    def command_id(subscription):
+        world = world_with(subscription)
+        world.deliver(subscription.queue or "Scanned", BRNO, message_id="1")
+        return world.commands[0].command_id
+
+    of_queue = partial(Subscription.of_queue, "scans", translate)
+    of_exchange = partial(Subscription, "carrier", "Scanned", translate)
+    assert command_id(of_queue(id=default_id)) == command_id(of_queue())
+    assert command_id(of_exchange(id=lambda raw: raw.message_id)) == command_id(of_exchange())

@@ -9,7 +9,7 @@ from persistence.aggregates.erasure import project_tables, unreadable_tables, un
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
-from persistence.operations.erasure import Findings
+from persistence.operations.erasure import Findings, PersonalDataEraser
 from persistence.operations.status import read_misaddressed_commands
 from worker.cli import printing
 from worker.cli.actions import open_operator_actions
@@ -45,8 +45,7 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "processes": "the text is erased",
 }
 _STUCK_PUBLICATIONS_ADVICE = (
-    " If publications cannot be sent, `doctor` names their exchange, and `set-aside` turns them"
-    " into dead letters."
+    " If publications cannot be sent, `doctor` names the cause and the remedy."
 )
 _MISADDRESSED_NAME = "incoming commands for an unknown component"
 _REMOVED_TEXT = "contains only the id: not changed"
@@ -101,7 +100,7 @@ def erase_personal_data(
             _warn_if_service(definition, aggregate_type)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             findings = traces.find()
-            aggregate_counts = traces.count_in_aggregate_tables(tables)
+            aggregate_counts = _count_in_aggregates(traces, tables, findings)
             waiting_ids = findings.waiting_ids
             owners = count_commands_by_aggregate(actions.component, actions.waiting, waiting_ids)
             owners += findings.incoming
@@ -153,6 +152,15 @@ def erase_personal_data(
     _require_completion(findings, unsent_count)
 
 
+def _count_in_aggregates(
+    traces: PersonalDataEraser, tables: list[Any], findings: Findings
+) -> Counter[str]:
+    """Count the matching rows of the project's tables, and add their longer words to `findings`."""
+    found = traces.find_in_aggregate_tables(tables)
+    findings.longer_words += found.longer_words
+    return found.rows
+
+
 def _require_length(search_text: str, aggregate_type: str | None) -> None:
     if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:
         raise click.UsageError(
@@ -165,7 +173,8 @@ def _print_result(findings: Findings, aggregate_counts: Counter[str], *, is_eras
     if is_erased:
         click.echo("Erased what was found." if findings.unsearched else "Forgotten.")
     elif findings.is_empty:
-        click.echo("Nothing was found." if findings.unsearched else "Nothing to forget.")
+        may_remain = findings.unsearched or findings.longer_words
+        click.echo("Nothing was erased." if may_remain else "Nothing to forget.")
     if aggregate_counts and (is_erased or findings.is_empty):
         click.echo(_describe_remaining_rows(aggregate_counts))
 
@@ -261,7 +270,7 @@ def _print_words(findings: Findings, *, only_whole: bool) -> None:
     if only_whole and findings.longer_words:
         click.echo(
             f"These longer words are not erased: {_list_words(findings.longer_words)}."
-            " Run `forget` again with each that is the person's."
+            " Run `forget` again with each that is the person's. --json lists all."
         )
 
 

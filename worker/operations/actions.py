@@ -51,6 +51,7 @@ from worker.operations.replaying import (
 from worker.operations.republishing import ProgressCallback, Republication
 from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
+from worker.processing.decoding import OVERSIZED_BODY_PARSE_LIMIT_FACTOR
 from worker.relay.unsendable import set_publications_aside
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logs.logger import log
@@ -332,6 +333,7 @@ class OperatorActions:
         is_about = partial(is_about_aggregate, component, aggregate)
         letters = restrict_to_aggregate(DeadLetterSelection(), component, id_text, aggregate_type)
         entry = component.entry_with_name_or_view(aggregate_type)
+        max_message_bytes = component.settings.max_message_bytes
         return AggregateDataEraser(
             *self.scope,
             self.reader,
@@ -339,6 +341,7 @@ class OperatorActions:
             aggregate=aggregate,
             mapping=entry.mapping if isinstance(entry, Aggregate) else None,
             letters=replace(letters, is_of_aggregate=is_about),
+            max_parsed_bytes=OVERSIZED_BODY_PARSE_LIMIT_FACTOR * max_message_bytes,
             is_task_naming=names_aggregate,
         )
 

@@ -28,7 +28,7 @@ from worker.amqp.declarations import (
 )
 from worker.amqp.publisher import Publisher
 from worker.amqp.reply_codes import AMQP_RESOURCE_LOCKED
-from worker.amqp.topology import inspect_declaration
+from worker.amqp.topology import DeclarationStatus, inspect_declaration
 from worker.amqp.wire import MAX_AMQP_PROPERTY_BYTES, to_storable_text
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates
@@ -189,11 +189,13 @@ class Republication(AbstractContextManager["Republication"]):
         try:
             with self._component.settings.open_broker("republish") as broker:
                 broker.fail_on_alarm()
+                earlier_count = _count_unconsumed(broker, queue)
                 while page := cursor.fetchmany(EVENTS_PER_PAGE):
                     started_at = monotonic()
                     self._publish(broker, queue, list(self._read_messages(page)))
                     report_progress(self.sent, 0.0)
                     _make_room(started_at)
+                self._require_all_kept(earlier_count, _count_unconsumed(broker, queue))
         except (BrokerUnavailable, Unsendable) as error:
             raise self._stopped(f"The broker does not take them: {error}.") from error
 
@@ -210,6 +212,17 @@ class Republication(AbstractContextManager["Republication"]):
         if publisher.was_refused:
             raise self._stopped(f"The queue {queue!r} refuses events, and is probably full.")
 
+    def _require_all_kept(self, earlier_count: int | None, count: int | None) -> None:
+        """Compare the queue's lengths: by default, a full one confirms and drops its oldest."""
+        if earlier_count is None or count is None:
+            return
+        missing_count = earlier_count + self.sent - count
+        if missing_count > 0:
+            raise self._stopped(
+                f"The queue has no consumer, and yet {missing_count:,} of its messages are gone."
+                " It is probably full, and drops its oldest."
+            )
+
     def _stopped(self, reason: str) -> EventsNotTaken:
         return EventsNotTaken(f"{reason} {self.describe_stop()}")
 
@@ -218,7 +231,7 @@ class Republication(AbstractContextManager["Republication"]):
         since, until = format_period_options(self.selection.since, self.selection.until)
         return (
             f"Stopped after {self.sent:,} of {self.planned:,} events."
-            f" To finish, send all of them again, with --since {since} --until {until}."
+            f" To finish, repeat this command, with --since {since} --until {until}."
         )
 
     def _add_to_plan(self, row: HistoryRow) -> None:
@@ -272,6 +285,22 @@ class Republication(AbstractContextManager["Republication"]):
             ids = read_event_id_range(self._reader, self._component_name)
 
 
+def _count_unconsumed(broker: Broker, queue: str) -> int | None:
+    """Return the length of a queue; None if it has a consumer, or cannot be inspected."""
+    status = _inspect_queue(broker, queue)
+    return status.messages if status.exists and not status.consumers else None
+
+
+def _inspect_queue(broker: Broker, queue: str) -> DeclarationStatus:
+    declaration = Declaration("queue", queue, {})
+    try:
+        return inspect_declaration(broker, declaration)
+    except BrokerUnavailable as error:
+        if error.code != AMQP_RESOURCE_LOCKED:  # An exclusive queue answers with that.
+            raise
+        return DeclarationStatus(declaration, exists=None)
+
+
 def _make_room(page_started_at: float) -> None:
     """Pause for as long as a page has taken. Commands need the database and the broker, too."""
     sleep(min(monotonic() - page_started_at, MAX_PAUSE_SECONDS))
@@ -297,12 +326,7 @@ def require_subscriber_queue(component: Component, queue: str) -> None:
 
 def _may_exist(settings: Settings, queue: str) -> bool:
     with settings.open_broker("republish") as broker:
-        try:
-            return inspect_declaration(broker, Declaration("queue", queue, {})).exists is not False
-        except BrokerUnavailable as error:
-            if error.code != AMQP_RESOURCE_LOCKED:  # An exclusive queue answers with that.
-                raise
-            return True
+        return _inspect_queue(broker, queue).exists is not False
 
 
 def republish_command(returned: ReturnedEvents) -> str:

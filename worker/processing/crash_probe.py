@@ -16,7 +16,7 @@ from typing import Any
 from worker.amqp.wire import ReceivedMessage
 from worker.dispatch import Heartbeat
 
-DECODE_TIMEOUT_SECONDS = 10.0  # for one message
+DECODE_TIMEOUT_SECONDS = 10.0  # for one message, and again for each megabyte of the largest
 HEARTBEAT_INTERVAL_SECONDS = 0.5
 # Without a limit, the child could fill the container's memory, and have its parent killed too.
 MAX_GROWTH_BYTES = 256 * 10**6
@@ -59,7 +59,9 @@ def _count_messages_decoded_in_subprocess(
             os._exit(0)
     os.close(write_end)
     count = 0
-    deadline = monotonic() + DECODE_TIMEOUT_SECONDS
+    megabytes = max(len(message.body) for message in messages) // 2**20
+    timeout = DECODE_TIMEOUT_SECONDS * (1 + megabytes)
+    deadline = monotonic() + timeout
     try:
         while monotonic() < deadline:
             heartbeat()
@@ -70,7 +72,7 @@ def _count_messages_decoded_in_subprocess(
             if not progress:
                 break
             count += len(progress)
-            deadline = monotonic() + DECODE_TIMEOUT_SECONDS
+            deadline = monotonic() + timeout
     finally:
         os.close(read_end)
         os.kill(child, signal.SIGKILL)

@@ -2,14 +2,15 @@
 
 import json
 from contextlib import suppress
+from datetime import datetime
 from hashlib import sha256
 from uuid import UUID
 
 from domain.ids import derive_command_id
+from persistence.batches.batch import Batch
 from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_CANCELLED,
     DEAD_LETTER_KIND_REJECTED,
-    DeadLetterStore,
     DeadLetterView,
 )
 from persistence.inbox.results import FAILED
@@ -29,11 +30,14 @@ from worker.processing.decoding import (
     SourceEvent,
 )
 from worker.processing.headers import read_schema_version
+from worker.runtime.logs.logger import log
 
 REUSED_EVENT_ID_REASON = (
-    "An earlier event had the same message_id and another body. If its sender reuses ids, give the"
-    " subscription an `id`, and replay this one. If it is only a repeat, purge it."
+    "An earlier event had the same message_id and another body. If it is only a repeat, purge it."
+    " If its sender reuses ids, give the subscription an `id` at a time when no repeats of earlier"
+    " events can come, and replay it. See docs/reference/subscriptions.md#ids."
 )
+MAX_SECONDS_BETWEEN_VERSIONS = 60.0  # of one event, if its publisher sends several
 # Larger bodies are compared byte by byte, which takes less time and memory. The inbox has hashes
 # that depend on this number.
 _MAX_NORMALIZED_BYTES = 64 * 1024
@@ -111,7 +115,7 @@ def _is_failure_of_event(kind: str, type_: str, codec: MessageCodec) -> bool:
     return not is_command or kind in (FAILURE_KIND_TOO_LARGE, FAILURE_KIND_UNKNOWN_TYPE)
 
 
-def delete_letters_of_repeats(letters: DeadLetterStore, commands: MessageBatch) -> None:
+def delete_letters_of_repeats(batch: Batch, commands: MessageBatch) -> None:
     """Delete the dead letters of the events whose repeats have become these new commands.
 
     A replay would apply such an event again, once the inbox has forgotten it.
@@ -125,14 +129,19 @@ def delete_letters_of_repeats(letters: DeadLetterStore, commands: MessageBatch) 
     if not events:
         return
     max_bytes = max(_MAX_NORMALIZED_BYTES, *(len(each.message.body) for each in events.values()))
-    candidates = letters.lock_events(filter(None, events), max_bytes)
-    ids = [each.id for each in candidates if _is_repeated_by(each, events[each.command_id])]
+    candidates = batch.dead_letters.lock_events(filter(None, events), max_bytes)
+    now = batch.shared_time()
+    ids = [each.id for each in candidates if _is_repeated_by(each, events[each.command_id], now)]
     if ids:
-        letters.delete_by_ids(ids)
+        log.info("deleting the dead letters of repeated events", ids=ids)
+        batch.dead_letters.delete_by_ids(ids)
 
 
-def _is_repeated_by(letter: DeadLetterView, event: SourceEvent) -> bool:
+def _is_repeated_by(letter: DeadLetterView, event: SourceEvent, now: datetime) -> bool:
+    """Tell whether an event is that of a dead letter, or has just come in an unknown version."""
     stored = StoredCommand(letter.body, letter.properties)
     digest = event_digest(message_from_stored_command(stored))
-    is_other_version = _version_in(digest) != _version_in(event.digest)
-    return digest == event.digest or (is_other_version and letter.kind == FAILURE_KIND_UNKNOWN_TYPE)
+    if _version_in(digest) == _version_in(event.digest):
+        return digest == event.digest
+    is_recent = (now - letter.died_at).total_seconds() < MAX_SECONDS_BETWEEN_VERSIONS
+    return is_recent and letter.kind == FAILURE_KIND_UNKNOWN_TYPE

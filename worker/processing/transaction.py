@@ -290,7 +290,7 @@ class BatchTransaction:
         # Only now, because a dead letter may have copied its body from there.
         batch.incoming.delete(item.incoming.id for item, _ in result.settled if item.incoming)
         if self._component.definition.subscriptions:
-            delete_letters_of_repeats(batch.dead_letters, _new_commands(result))
+            delete_letters_of_repeats(batch, _new_commands(result))
         if settled.settlement.waits.met_lock:
             self._shared.activity.note_lock_wait(settled.locked_at)
         return settled._replace(result=replace(result, next_due_at=batch.waiting.next_due_at))

@@ -27,15 +27,14 @@ from worker.processing.decoding import (
     FAILURE_KIND_UNKNOWN_TYPE,
     DecodedMessage,
 )
-from worker.processing.event_repeats import describe_source
+from worker.processing.event_repeats import MAX_SECONDS_BETWEEN_VERSIONS, describe_source
 from worker.processing.failure_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
-# The versions of one event follow each other within this time, and within so many events.
-MAX_SECONDS_BETWEEN_VERSIONS = 60.0
+# The versions of one event follow each other within so many events.
 MAX_EVENTS_BETWEEN_VERSIONS = 10_000
 
 _USE_NO_ID = (
@@ -272,8 +271,8 @@ def _describe_unknown_version(
     shown = "that is no integer" if version is None else version
     reason = (
         f"No subscription to {subscription.label!r} reads a {SCHEMA_VERSION_HEADER} {shown}. Add"
-        f" one with `version={version}`, and replay it. If the publisher also sends each event in a"
-        " version that you read, let the function of the new one return None."
+        f" one with `version={version}`, and replay it. Its `id` must give what that of the other"
+        " versions gives, since an event may come in both."
     )
     fault = Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason)
     return _failed_event(message, _id_without_reading(message, subscription), fault)

@@ -56,3 +56,16 @@ def test_a_queue_that_is_deleted_meanwhile_fails_the_command(system, channel, mo
     monkeypatch.setattr(Republication, "plan", plan_and_delete)
     with pytest.raises(EventsNotTaken, match="no longer exists"):
         system.call_in_process("republish", "--since", "1h", "--to", queue, "--yes")
+
+
+@pytest.mark.parametrize("queue_type", ["classic", "quorum"])
+def test_a_queue_that_drops_its_oldest_fails_the_command(system, channel, queue_type):
+    apply(system, 5)
+    queue = f"{system.name}.small"
+    arguments = {"x-max-length": 7, "x-queue-type": queue_type}
+    channel.queue_declare(queue, durable=True, arguments=arguments)
+    republish(system, queue)
+    with pytest.raises(CalledProcessError) as failure:
+        republish(system, queue)
+    channel.queue_delete(queue)
+    assert "3 of its messages are gone" in failure.value.stderr

@@ -20,7 +20,7 @@ from tests.extended.cli.library import NEXT_YEAR, Library, as_json, run
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.databases import on_sqlite
-from tests.support.foreign import update
+from tests.support.foreign import create, update
 from tests.support.incoming import insert
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -93,6 +93,13 @@ def test_another_person_with_a_longer_address_keeps_her_data(either_system: Syst
         ("राम", ["रामायण"], "रामायण"),
         ("K-4711", ["AK-4711"], "AK-4711"),
         ("4711", ["4711.50"], "4711.50"),
+        ("4711", ["4711,50"], "4711,50"),
+        ("1234567", ["12345.67"], "12345.67"),
+        ("192.168.1.11", ["192.168.11.1"], "192.168.11.1"),
+        (ANN, [f"jo'{ANN}"], f"jo'{ANN}"),
+        (ANN, [f"tom&{ANN}"], f"tom&{ANN}"),
+        ("Andre", ["De'Andre Smith"], "De'Andre"),
+        ("ina@example.org", ["CORP\\tina@example.org"], "tina@example.org"),
     ],
 )
 @on_sqlite
@@ -122,6 +129,8 @@ def test_a_text_inside_a_longer_word_is_refused(library, text, body, word):
         ("Zoë Adler", urlencode({"name": "Zoë Adler"}, encoding="latin-1").encode()),
         ("Zoë Adler", quote(json.dumps({"name": "Zoë Adler"})).encode()),
         ("Zoë Adler", ["Zoë Adler's order"]),
+        ("Zoë Adler", b"<p>Zo&euml; Adler</p>"),
+        (ANN, [f"CORP\\{ANN}"]),
         ("+49 170 1234567", urlencode({"phone": "+49 170 1234567"}).encode()),
         ("5a0e7a1c-3d2b-4a53-9d58-7a5e0f0b9a11", ["cart-5a0e7a1c-3d2b-4a53-9d58-7a5e0f0b9a11"]),
     ],
@@ -178,8 +187,9 @@ def test_a_body_that_cannot_be_searched_is_named_and_the_rest_is_erased(either_s
         gzip.compress(b" " * MAX_DECOMPRESSED_BYTES + ANN.encode()),
         gzip.compress(b"some text")[:-8] + bytes(8),
         zlib.compress(b"some text") + zlib.compress(ANN.encode()),
+        b"\x82\xa4kind\xa5order\xa8customer\xcd\xbcS",
     ],
-    ids=["random", "no controls", "Avro", "packed", "long", "damaged", "two streams"],
+    ids=["random", "no controls", "Avro", "packed", "long", "damaged", "two streams", "msgpack"],
 )
 @on_sqlite
 def test_nobody_is_forgotten_beside_a_body_that_is_no_text(library, body):
@@ -200,6 +210,30 @@ def test_a_text_in_any_usual_encoding_is_searched(library):
     for body in (b"", gzip.compress(text.encode()), "Привет".encode()[:-1]):
         store(library, body)
     assert run("forget", ANN, "--yes") == "Nothing to forget.\n"
+
+
+@pytest.mark.parametrize(("name", "encoding"), [("Иван", "cp1251"), ("Łukasz", "cp1250")])
+@on_sqlite
+def test_a_name_that_another_encoding_may_hide_is_not_forgotten(library, name, encoding):
+    store(library, f'{{"customer_name": "{name}"}}'.encode(encoding))
+    assert worker("forget", name, "--yes").exit_code == 1
+
+
+def test_an_aggregate_is_not_forgotten_beside_a_command_that_is_too_large_to_parse(library):
+    store(library, json.dumps({"invoice_id": 7}).encode().ljust(5 * 2**20))
+    result = worker("forget", "7", "--aggregate-type", "invoice", "--yes")
+    assert result.exit_code == 1
+    assert f"dead letter {letter_ids(library)[0]}" in result.output
+
+
+def test_a_longer_address_in_an_aggregate_is_not_reported_as_the_person(system: System) -> None:
+    thing = str(uuid4())
+    system.start("consume")
+    system.sender().send([create(thing), update(thing, JOANN)])
+    wait_for(lambda: system.count("inbox") == 2, "the commands")
+    system.execute("DELETE FROM inbox; DELETE FROM outbox")
+    assert system.start("forget", ANN, "--yes").wait() == 2
+    assert json.loads(system.call("forget", ANN, "--whole", "--json"))["aggregates"] == {}
 
 
 @on_sqlite

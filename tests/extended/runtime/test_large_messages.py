@@ -2,16 +2,21 @@
 
 import json
 import resource
+from contextlib import closing
 from hashlib import sha256
+from time import sleep
 from uuid import uuid4
 
 import pika
 import pytest
+from sqlalchemy import make_url
 
 from benchmarks.processes import peak_memory
 from tests.sample import with_all_sources
 from tests.support.foreign_queues import QUORUM, owner_of
 from tests.support.incoming import insert_rows
+from tests.support.postgresql import as_worker
+from tests.support.proxy import Proxy
 from tests.support.waiting import wait_for
 from worker.amqp.url import build_connection_parameters
 
@@ -173,3 +178,24 @@ def test_one_from_the_dead_letter_queue_is_kept_whole(senders, size):
 
     assert senders.dead_hashes() == sorted([expired, refused])
     senders.assert_peak(consumer)
+
+
+class SlowLink(Proxy):
+    def _pass_on(self, source, data):
+        sleep(len(data) / (3 * MB))
+        super()._pass_on(source, data)
+
+
+@pytest.mark.parametrize("either_system", ["postgresql"], indirect=True)
+def test_one_that_takes_longer_to_send_than_a_statement_may_take_is_kept_whole(senders):
+    large = senders.send("commands", "large", 20 * MB)
+    senders.send("commands", "next")
+    url = make_url(as_worker(senders.system.database_url))
+    broker_url = senders.system.amqp_url.partition("?")[0]
+    with closing(SlowLink(url.port)) as link:
+        consumer = senders.consume(
+            AMQP_URL=f"{broker_url}?heartbeat=10",  # A statement gets half of that.
+            DATABASE_URL=url.set(port=link.port).render_as_string(hide_password=False),
+        )
+        senders.wait_for_places(consumer, 1)
+    assert senders.dead_hashes() == [large]

@@ -158,3 +158,13 @@ def test_a_failed_event_stays_when_another_takes_its_id(sample):
     refusal = replay(sample, MENDED="1")
     assert (refusal.code, sample.places()) == (1, ["Linz"])
     assert letters(sample) == [("failed", "raises")]
+
+
+def test_an_old_dead_letter_of_a_newer_version_stays_when_another_event_takes_its_id(sample):
+    sample.arrive("newer", message_id="1", **version(3))
+    consume_all(sample)
+    sample.system.execute("UPDATE dead_letters SET died_at = '2020-01-01 00:00:00'")
+    sample.arrive("Linz", message_id="1")
+    consume_all(sample)
+
+    assert (sample.places(), letters(sample)) == (["Linz"], [("unknown-type", "newer")])

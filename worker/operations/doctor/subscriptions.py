@@ -30,7 +30,7 @@ from worker.operations.doctor.findings import (
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.operations.doctor.queues import explain_missing_queue_or_exchange
 from worker.operations.doctor.subscription_status import ForeignExchangeStatus, SubscriptionStatus
-from worker.processing.translation import MAX_SECONDS_BETWEEN_VERSIONS
+from worker.processing.event_repeats import MAX_SECONDS_BETWEEN_VERSIONS
 from worker.runtime.units import format_duration
 from worker.settings import Settings
 

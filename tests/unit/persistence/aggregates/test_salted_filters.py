@@ -29,6 +29,17 @@ class SaltedInSql(sa.TypeDecorator):
         return sa.cast(sa.func.random(), sa.Text).concat(sa.type_coerce(value, sa.Text))
 
 
+class Searchable(SaltedInPython):
+    cache_ok = True
+
+    class comparator_factory(sa.Text.Comparator):  # noqa: N801, PLW1641 - as SQLAlchemy wants it
+        def __eq__(self, other):
+            return sa.func.substr(self.expr, 37, type_=sa.Text) == other
+
+    def process_result_value(self, value, dialect):
+        return value[36:]
+
+
 class Reversed(sa.TypeDecorator):
     impl = sa.LargeBinary
     cache_ok = True
@@ -40,7 +51,7 @@ class Reversed(sa.TypeDecorator):
         return value[::-1].decode()
 
 
-@pytest.mark.parametrize("column_type", [SaltedInPython, SaltedInSql, Reversed])
+@pytest.mark.parametrize("column_type", [SaltedInPython, SaltedInSql, Reversed, Searchable])
 def test_a_filter_finds_its_row_or_is_refused(database, column_type):
     @dataclass
     class PatientDTO:
@@ -58,13 +69,15 @@ def test_a_filter_finds_its_row_or_is_refused(database, column_type):
     try:
         database.write(table.insert().values(id=1, mail="ann", version=1))
         assert views.find(1)
+        if column_type in (Reversed, Searchable):
+            assert len(views.list(mail="ann")) == 1
+        else:
+            with pytest.raises(ValueError, match="mail cannot be a filter"):
+                views.list(mail="ann")
         if column_type is Reversed:
             assert len(pages.read({"mail": ["ann"]}, None, 5)) == 1
-            assert len(views.list(mail="ann")) == 1
-            return
-        with pytest.raises(ValueError, match="mail cannot be a filter"):
-            views.list(mail="ann")
-        with pytest.raises(UnfitFilter, match="mail cannot be a filter"):
-            pages.read({"mail": ["ann"]}, None, 5)
+        else:
+            with pytest.raises(UnfitFilter, match="mail cannot be a filter"):
+                pages.read({"mail": ["ann"]}, None, 5)
     finally:
         table.drop(database.engine)
