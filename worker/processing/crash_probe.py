@@ -1,5 +1,6 @@
 """Finds messages whose decoding ends or hangs the process, by decoding them in a child process."""
 
+import gc
 import mmap
 import os
 import resource
@@ -84,6 +85,7 @@ def _decode_in_child(
     messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, progress_pipe: int
 ) -> None:
     """Write a byte for each decoded message, up to the first that raises a `MemoryError`."""
+    gc.freeze()  # The finalizers of the parent's garbage must not run twice.
     largest_bytes = max(len(message.body) for message in messages)
     _limit_growth(max(MAX_GROWTH_BYTES, MAX_GROWTH_PER_BODY_BYTE * largest_bytes))
     # The decoder catches every error, and the project's function may catch this one before it.

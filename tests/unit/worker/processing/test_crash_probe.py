@@ -1,6 +1,8 @@
 """Which messages end the process that reads them is found without ending ours."""
 
+import gc
 import os
+import weakref
 from contextlib import suppress
 from threading import Event
 
@@ -83,6 +85,19 @@ def test_a_message_that_takes_too_much_memory_is_found_although_its_error_is_cau
 def test_a_message_may_take_the_memory_that_its_size_explains(body_bytes, taken):
     large = MESSAGES[0]._replace(body=bytes(body_bytes))
     assert not find_crashing_messages([large], lambda _: bytes(taken), lambda: None)
+
+
+def test_the_child_finalizes_no_garbage_of_its_parent(tmp_path):
+    def cycle():
+        """Only a collection frees this function."""
+
+    cycle.itself = cycle
+    file = tmp_path / "finalized"
+    parent = os.getpid()
+    weakref.finalize(cycle, lambda: os.getpid() == parent or file.touch())
+    del cycle
+    find_crashing_messages(MESSAGES, lambda _: gc.collect(), lambda: None)
+    assert not file.exists()
 
 
 def test_no_child_is_left_behind():
