@@ -8,12 +8,12 @@ import sqlalchemy as sa
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.inbox.components import find_schemas_with_commands, read_component_names
+from persistence.inbox.components import INBOX_NAMES
 from persistence.operations.audit import has_migrate_entry
 from persistence.schema.history import has_own_inbox
 from persistence.schema.inspection import has_table, is_file_or_schema_missing
 from persistence.tables import audit
-from persistence.waiting.existence import has_waiting_commands
+from persistence.waiting.components import WAITING_NAMES
 
 
 def require_known_name_and_schema(database: Database, component_name: str) -> None:
@@ -26,8 +26,8 @@ def require_known_name_and_schema(database: Database, component_name: str) -> No
 
 def require_known_name(database: Database, component_name: str) -> None:
     """Raise `UnsuitableDatabase` if the tables have commands of others, and nothing of a name."""
-    names = read_component_names(database)
-    if not names or component_name in names or has_waiting_commands(database, component_name):
+    names = sorted(INBOX_NAMES.read(database) | WAITING_NAMES.read(database))
+    if not names or component_name in names:
         return
     if _has_table(database, audit) and has_migrate_entry(database, component_name):
         return
@@ -43,7 +43,9 @@ def require_known_name(database: Database, component_name: str) -> None:
 
 def _require_no_commands_elsewhere(database: Database, component_name: str) -> None:
     with Database(database.configured_url, deadline=None) as without_schema:
-        schemas = find_schemas_with_commands(without_schema, component_name)
+        with_inbox_rows = INBOX_NAMES.find_schemas(without_schema, component_name)
+        with_waiting_rows = WAITING_NAMES.find_schemas(without_schema, component_name)
+    schemas = sorted(with_inbox_rows | with_waiting_rows)
     if not schemas:
         return
     settings = " or ".join(f"DATABASE_SCHEMA={schema}" for schema in schemas)

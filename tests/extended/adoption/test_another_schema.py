@@ -52,6 +52,18 @@ def test_migrate_refuses_until_it_is_told_that_the_component_is_new(system, old,
     assert count_inboxes(system) == 2
 
 
+def test_a_deadline_is_enough_for_a_refusal_but_unused_tables_are_not(system):
+    system.call("migrate")
+    system.call("migrate", DATABASE_SCHEMA="shop")
+    system.execute(f"""
+        INSERT INTO shop.retries (component, due_at, body, properties)
+        VALUES ('{system.name}', '2999-01-01', '', '{{}}')
+    """)
+    with pytest.raises(CalledProcessError) as refused:
+        system.call("migrate", DATABASE_SCHEMA="third")
+    assert "set DATABASE_SCHEMA=shop." in refused.value.stderr
+
+
 def test_a_schema_that_an_administrator_has_prepared_is_refused_too(system):
     install(system, "")
     system.execute("CREATE SCHEMA shop; CREATE TABLE shop.alembic_version (version_num text)")
@@ -76,6 +88,17 @@ def test_inboxes_of_others_and_those_that_cannot_be_read_are_passed_over(system)
     system.call("migrate", DATABASE_SCHEMA="shop", DATABASE_URL=as_worker(system.database_url))
 
 
+def move_tables(database_url, old, new):
+    script = pages.example("how-to/adopt.md", "move-tables")
+    script = script.replace("=public", f"={old}").replace("=bookings", f"={new}")
+    variables = {
+        "DATABASE": database_url.replace("+psycopg", ""),
+        "PATH": f"{postgresql_programs()}:{os.environ['PATH']}",
+    }
+    script = script.replace("seats,orders", "entities")
+    run(script, shell=True, cwd=ROOT, env={**os.environ, **variables}, check=True)
+
+
 @pytest.mark.parametrize(("old", "new"), [("public", "bookings"), ("shop", "My-shop")])
 def test_the_page_moves_the_tables(system, old, new):
     first, second = create(), create()
@@ -85,14 +108,7 @@ def test_the_page_moves_the_tables(system, old, new):
     wait_for(lambda: system.count(f"{old}.inbox"), "the first command")
     system.stop("consume")
 
-    script = pages.example("how-to/adopt.md", "move-tables")
-    script = script.replace("=public", f"={old}").replace("=bookings", f"={new}")
-    variables = {
-        "DATABASE": system.database_url.replace("+psycopg", ""),
-        "PATH": f"{postgresql_programs()}:{os.environ['PATH']}",
-    }
-    script = script.replace("seats,orders", "entities")
-    run(script, shell=True, cwd=ROOT, env={**os.environ, **variables}, check=True)
+    move_tables(system.database_url, old, new)
     for catalog, column in ("pg_class", "relnamespace"), ("pg_proc", "pronamespace"):
         assert system.count(catalog, f"{column} = '{old}'::regnamespace") == 0
     assert system.count("pg_proc", f"prosrc LIKE '%{old}.audit%'") == 0

@@ -60,6 +60,16 @@ def test_all_other_names_are_offered(newcomer):
     assert [name for name in ("Billing", "shop", "zoo") if name not in refusal] == []
 
 
+def test_a_deadline_of_another_name_is_enough_for_a_refusal(newcomer):
+    newcomer.execute("DELETE FROM inbox")
+    newcomer.execute(ADD_WAITING_ROW.format("shop"))
+    assert "COMPONENT_NAME=shop" in refusal_of_migrate(newcomer)
+
+
+def test_the_doctor_reports_the_refusal(newcomer):
+    assert "COMPONENT_NAME=shop" in log_of_refusal(newcomer.start("doctor"))
+
+
 def test_other_entries_of_the_audit_do_not_make_a_name_known(newcomer):
     newcomer.call("declare")
     newcomer.call("migrate", COMPONENT_NAME="shop")

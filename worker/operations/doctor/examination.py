@@ -7,6 +7,7 @@ from time import sleep
 from persistence.aggregates.shard_keys import check_shard_keys
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, PersistenceError
+from persistence.operations.identity import require_known_name
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import STATUS_OVERDUE_SECONDS
 from persistence.schema.foreign_tables import check_foreign_tables
@@ -130,6 +131,7 @@ def run_database_checks(
         yield check_schema_version(reader)
         check_foreign_tables(reader, component.definition.mappings if component else ())
         check_shard_keys(reader, settings.component_name, settings.shard_keys)
+        require_known_name(reader, settings.component_name)
         yield from check_parts_are_recorded(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
