@@ -8,7 +8,25 @@
 BEGIN;
 SET LOCAL search_path = :"old";
 SET LOCAL lock_timeout = '10s';
-SELECT format('CREATE SCHEMA %I', :'new') WHERE to_regnamespace(quote_ident(:'new')) IS NULL \gexec
+SELECT pg_get_userbyid(relowner) AS owner FROM pg_class WHERE oid = 'inbox'::regclass \gset
+SELECT format('CREATE SCHEMA %I AUTHORIZATION %I', :'new', :'owner')
+WHERE to_regnamespace(quote_ident(:'new')) IS NULL \gexec
+
+-- Who may use the old schema may use the new one. The grantee 0 is PUBLIC.
+SELECT format('GRANT USAGE ON SCHEMA %I TO %s', :'new', coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
+FROM pg_namespace, aclexplode(coalesce(nspacl, acldefault('n', nspowner)))
+WHERE nspname = :'old' AND privilege_type = 'USAGE' \gexec
+
+-- The privileges on the tables and sequences that later migrations create.
+SELECT format(
+    'ALTER DEFAULT PRIVILEGES FOR ROLE %I IN SCHEMA %I GRANT %s ON %s TO %s',
+    :'owner', :'new', privilege_type,
+    CASE defaclobjtype WHEN 'r' THEN 'TABLES' ELSE 'SEQUENCES' END,
+    coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')
+)
+FROM pg_default_acl, aclexplode(defaclacl)
+WHERE defaclnamespace = quote_ident(:'old')::regnamespace AND defaclrole = quote_ident(:'owner')::regrole
+    AND defaclobjtype IN ('r', 'S') \gexec
 
 -- The project's tables and its Alembic versions, a view, and the tables on which that depends.
 WITH own_view AS (

@@ -12,7 +12,7 @@ import yaml
 from examples.shards import KEYS
 from tests.support import pages
 from tests.support.foreign import SentCommand
-from tests.support.installation import OWNER, Installation
+from tests.support.installation import OWNER, READER, Installation
 from tests.support.postgresql import WORKER
 from tests.support.system import ROOT, System
 from tests.support.waiting import wait_for
@@ -240,3 +240,29 @@ def test_a_component_that_kubernetes_has_named_keeps_that_name(
     system.call("migrate")
     apply(system, ROOT, [*commands, create()])
     assert system.count("entities") == 2
+
+
+@pytest.mark.parametrize("mover", ["postgres", OWNER])
+def test_all_users_keep_their_rights_when_the_tables_move(installation, make_system, mover):
+    installation.create_users()
+    system = make_system(installation.url(OWNER), DATABASE_URL=installation.url("component_worker"))
+    system.call("migrate")
+    application = """
+        CREATE ROLE "Web-app" LOGIN; GRANT CONNECT ON DATABASE component TO "Web-app";
+        GRANT USAGE ON SCHEMA public TO "Web-app";
+        GRANT INSERT (component, type, body) ON incoming_commands TO "Web-app"
+    """
+    installation.execute("postgres", application)
+
+    script = pages.example("how-to/adopt.md", "move-tables").replace("seats,orders", "entities")
+    address = installation.url(mover).replace("+psycopg", "")
+    installation.shell(f"cd {ROOT}; {script}", DATABASE=address)
+
+    for command in ("migrate", "declare"):
+        system.call(command, DATABASE_SCHEMA="bookings")
+    apply(system, ROOT, [create()], DATABASE_SCHEMA="bookings")
+    send = "INSERT INTO bookings.incoming_commands (component, type, body) VALUES ('a', 'b', '{}')"
+    installation.execute("Web-app", send)
+    installation.execute(OWNER, "CREATE TABLE bookings.later (id serial)")
+    installation.execute("component_worker", "INSERT INTO bookings.later DEFAULT VALUES")
+    assert installation.execute(READER, "TABLE bookings.later") == [(1,)]
