@@ -184,6 +184,7 @@ def test_migrate_revokes_what_the_host_grants_by_default_or_prints_how(
 def test_the_upgrade_takes_our_existing_tables_from_a_web_role(url, grant, kept):
     execute(url, f"CREATE TABLE articles (id serial); GRANT {grant} TO anon")
     execute(url, "UPDATE alembic_version SET version_num = 'c035'")
+    execute(url, "ALTER TABLE inbox DROP COLUMN event_digest")
     of_worker = usable_by(url, WORKER)
     migrate(Database(url))
     assert usable_by(url, "anon") == kept
