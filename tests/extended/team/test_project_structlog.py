@@ -83,6 +83,12 @@ MASKS = {
         f"structlog.configure(logger_factory=stdlib.LoggerFactory()); {FILTER}",
         "",
     ),
+    "no renderer": ("structlog.configure([mask], logger_factory=stdlib.LoggerFactory())", ""),
+    "no renderer, printed": (
+        "file = open(os.environ['NOTES'] + '/own.log', 'w')\n"
+        "structlog.configure([mask], logger_factory=structlog.PrintLoggerFactory(file))",
+        "",
+    ),
     "filter of basicConfig": (FILTER_ON_ROOT_HANDLERS, ""),
     "filter of our handler": ("", FILTER_ON_ROOT_HANDLERS),
     "handler": ("", "through_logging(); logging.getLogger().addHandler(MaskingHandler())"),
@@ -130,6 +136,28 @@ def test_a_project_with_only_processors_has_the_command_our_masking_and_level(
     assert (line["command_id"], line["card"]) == (sent.command_id, "****")
     assert (line["url"], line["note"]) == ("amqp://u:***@h/", "token=***")
     assert bool(log_lines(consumer, "too low")) == (level == "debug")
+
+
+@pytest.mark.parametrize("factory", ["stdlib.LoggerFactory()", "None"])
+def test_a_line_for_a_formatter_that_is_missing_keeps_its_fields(jobs, factory):
+    processors = "[mask, stdlib.ProcessorFormatter.wrap_for_formatter]"
+    _, consumer = consume(jobs, f"structlog.configure({processors}, logger_factory={factory})")
+    assert [line["card"] for line in log_lines(consumer, "paid")] == ["****"] * 3
+
+
+def test_a_handler_with_a_high_level_takes_only_the_lines_of_structlog_and_the_log_says_so(jobs):
+    setup = f"""
+through_logging()
+handler = {TO_FILE}
+handler.setLevel("CRITICAL")
+handler.addFilter(Mask())
+logging.getLogger().addHandler(handler)
+use(structlog.get_logger("tests.plain"))
+"""
+    _, consumer = consume(jobs, setup)
+    assert CARD not in consumer.log()
+    assert len(log_lines(consumer, "from logging")) == 3
+    assert consumer.log().count("go only to the project's handlers") == 1
 
 
 def test_without_a_configuration_all_lines_show_the_bound_variables(jobs):

@@ -254,8 +254,10 @@ def test_a_line_below_the_level_of_a_project_s_handler_is_not_copied_to_our_log(
 
     start(setup)
     structlog.get_logger("shop").warning(CARD)
-    logging.getLogger("library").warning("slow")
-    assert [line["event"] for line in lines(capsys)] == ["slow"]
+    logging.getLogger("shop").warning("slow")
+    notice, plain = lines(capsys)
+    assert CARD not in str(notice)
+    assert plain["event"] == "slow"
 
 
 def test_a_logger_that_was_disabled_singly_stays_so(start, capsys, monkeypatch):

@@ -70,7 +70,7 @@ def configure_logs(
     # A service keeps its stream, because the project may redirect `sys.stderr`, even to `logging`.
     writer = _Writer(level, format, process, streams.stderr if process else None)
     _configure_structlog(writer)
-    forwarder = standard_logging.Forwarder(writer.write, project_structlog.may_have_made)
+    forwarder = standard_logging.Forwarder(writer.write, project_structlog.is_passing_on_a_line)
     if not process:  # Standard output has the result of the command.
         streams = streams._replace(stdout=streams.stderr)
     standard_logging.connect(forwarder, level, project_packages, streams)

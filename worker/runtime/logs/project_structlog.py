@@ -8,7 +8,7 @@ import logging
 import sys
 from functools import cache, partial
 from itertools import pairwise
-from traceback import walk_tb
+from traceback import walk_stack, walk_tb
 from types import FrameType
 from typing import Any, Protocol
 
@@ -29,6 +29,7 @@ _LEVEL_BY_METHOD = {
 }
 _CLASSES_WITH_A_LEVEL = tuple(map(make_filtering_bound_logger, range(10, 60, 10)))
 _CLASS_WITHOUT_A_LEVEL: Any = make_filtering_bound_logger(logging.NOTSET)
+_LOGGERS_OF_TEXT = (logging.Logger, structlog.PrintLogger, structlog.WriteLogger)
 
 
 class Writer(Protocol):
@@ -66,13 +67,10 @@ def may_mask() -> bool:
     return has_processors or configured["logger_factory"] is not _LogStream
 
 
-def may_have_made(record: logging.LogRecord) -> bool:
-    """Tell whether a record of `logging` may be a line of the project's structlog."""
-    configured = structlog.get_config()
-    # After a `configure` in `ON_START`, nothing registers the loggers until `fill_defaults`.
-    if _add_context not in configured["processors"]:
-        return isinstance(configured["logger_factory"], structlog.stdlib.LoggerFactory)
-    return standard_logging.is_logger_of_structlog(record.name)
+def is_passing_on_a_line() -> bool:
+    """Tell whether structlog has called the running code. A log record does not show it."""
+    passing_on = BoundLoggerBase._proxy_to_logger.__code__
+    return any(frame.f_code is passing_on for frame, _ in walk_stack(sys._getframe()))
 
 
 # The processors
@@ -139,6 +137,14 @@ class _Guard(BoundLoggerBase):
             _writer.write("error", _describe_failure(self._logger, error))
             return None
 
+    def _process_event(self, method_name: str, event: Any, event_kw: dict[str, Any]) -> Any:
+        """Run the processors, and then our renderer if the logger needs one that they lack."""
+        arguments, fields = super()._process_event(method_name, event, event_kw)
+        is_rendered = arguments or ("msg" in fields and "event" not in fields)  # for `logging`
+        if is_rendered or not isinstance(self._logger, _LOGGERS_OF_TEXT):
+            return arguments, fields
+        return (_writer.render(method_name, dict(fields)),), {}
+
     def _has_level(self) -> bool:
         return isinstance(self, _CLASSES_WITH_A_LEVEL) or isinstance(self._logger, logging.Logger)
 
@@ -183,7 +189,8 @@ def _fill_wrapper_class(configured: Any) -> Any:
 def _describe_failure(logger: Any, error: Exception) -> EventDict:
     """Return a line without the fields and the error's text, which may still be unmasked."""
     functions = (frame.f_code.co_qualname for frame, _ in walk_tb(error.__traceback__))
-    called = (callee for name, callee in pairwise(functions) if name.endswith("._process_event"))
+    running_processors = BoundLoggerBase._process_event.__qualname__
+    called = (callee for name, callee in pairwise(functions) if name == running_processors)
     caller = _calling_frame()
     return {
         "event": "a log processor has failed, so this line is withheld",
@@ -223,6 +230,8 @@ class _LogStream:
     def _write(self, level_name: str, line: object = None, /, **fields: Any) -> None:
         if line is None:  # There is no renderer.
             _writer.write(level_name, fields)
+        elif isinstance(line, dict):  # of `wrap_for_formatter`
+            _writer.write(level_name, line)
         elif isinstance(line, bytes | bytearray):
             _writer.write_rendered(line.decode(errors="replace"))
         else:
@@ -235,7 +244,7 @@ def _calling_module() -> str:
 
 def _calling_frame() -> FrameType:
     frame = sys._getframe()
-    while frame.f_back and frame.f_globals.get("__name__", "").startswith("structlog"):
+    while frame.f_back and str(frame.f_globals.get("__name__")).startswith("structlog"):
         frame = frame.f_back
     return frame
 

@@ -39,6 +39,10 @@ _OUR_PACKAGES = ("worker", "persistence")
 _DJANGO_SWITCHES = ("RequireDebugTrue", "RequireDebugFalse")
 _STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
 _OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
+_LINES_ARE_LOST = (
+    "structlog's lines go only to the project's handlers, and some are below the levels of all."
+    " To see them, add a handler with a lower level, or remove `logger_factory`"
+)
 _STDOUT_FD = 1
 _STDERR_FD = 2
 
@@ -64,24 +68,25 @@ class Forwarder(Handler):
 
     Args:
         write: Takes the name of the level, and the fields of the line.
-        may_be_from_structlog: Tells whether a project's structlog may have made a record.
+        is_from_structlog: Tells whether a project's structlog has made the present record.
     """
 
     def __init__(
-        self,
-        write: Callable[[str, dict[str, Any]], None],
-        may_be_from_structlog: Callable[[LogRecord], bool],
+        self, write: Callable[[str, dict[str, Any]], None], is_from_structlog: Callable[[], bool]
     ) -> None:
         super().__init__()
         self._write = write
-        self._may_be_from_structlog = may_be_from_structlog
+        self._is_from_structlog = is_from_structlog
+        self._has_warned = False
 
     def emit(self, record: LogRecord) -> None:
         try:
             if _is_printed_by_others(record):
                 return
             # The project has chosen where such a line goes, and a copy would miss its mask.
-            if self._may_be_from_structlog(record) and _has_other_handlers(record):
+            if (handlers := _other_handlers(record)) and self._is_from_structlog():
+                if all(record.levelno < each.level for each in handlers):
+                    self._warn_of_lost_lines(record)
                 return
             fields = _fields_of(record)
             if self.formatter:  # The project has set it, and it may mask.
@@ -90,6 +95,11 @@ class Forwarder(Handler):
         except Exception:  # A call with wrong arguments must not fail its caller.
             self.handleError(record)
 
+    def _warn_of_lost_lines(self, record: LogRecord) -> None:
+        if not self._has_warned:
+            self._has_warned = True
+            self._write("warning", {"event": _LINES_ARE_LOST, "logger": record.name})
+
 
 def _standard_level_name(level: int) -> str:
     rounded_down = min(max(level // 10 * 10, logging.DEBUG), CRITICAL)
@@ -97,6 +107,8 @@ def _standard_level_name(level: int) -> str:
 
 
 def _fields_of(record: LogRecord) -> dict[str, Any]:
+    if isinstance(record.msg, dict) and hasattr(record, "_logger"):  # of `wrap_for_formatter`
+        return {"logger": record.name, "exc_info": record.exc_info, **record.msg}
     fields = {
         f"extra_{name}" if name in _OUR_KEYS else str(name): _json_value(value)
         for name, value in vars(record).items()
@@ -129,13 +141,13 @@ def _is_printed_by_others(record: LogRecord) -> bool:
     return any(map(_prints, logger.handlers))
 
 
-def _has_other_handlers(record: LogRecord) -> bool:
+def _other_handlers(record: LogRecord) -> list[Handler]:
+    handlers: list[Handler] = []
     logger: Logger | None = logging.getLogger(record.name)
     while logger:
-        if any(not isinstance(each, Forwarder | NullHandler) for each in logger.handlers):
-            return True
+        handlers += logger.handlers
         logger = logger.parent
-    return False
+    return [each for each in handlers if not isinstance(each, Forwarder | NullHandler)]
 
 
 def _prints(handler: Any) -> bool:
@@ -194,10 +206,6 @@ def register_logger_of_structlog(name: str, level: int) -> None:
     if name not in _loggers_of_structlog:
         _loggers_of_structlog.add(name)
         _set_levels(level, _packages_of([name]))
-
-
-def is_logger_of_structlog(name: str) -> bool:
-    return name in _loggers_of_structlog
 
 
 def _packages_of(logger_names: Iterable[str]) -> set[str]:
