@@ -4,6 +4,7 @@ Without a project, the program serves the sample, which stands in our own packag
 """
 
 import os
+from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
@@ -59,10 +60,14 @@ def source_package_names() -> set[str]:
         return set(_FRAMEWORK_PACKAGE_NAMES)
     if not getattr(import_aggregates_module(), "__file__", None):
         return {name}
-    folder = source_folder()
+    return {name, *_own_module_names(source_folder())}
+
+
+@cache  # The log line of each failed attempt needs them.
+def _own_module_names(folder: Path) -> tuple[str, ...]:
     if any(folder.glob("*.dist-info")):
-        return {name}
-    return {name, *(module.name for module in iter_modules([str(folder)]))}
+        return ()
+    return tuple(module.name for module in iter_modules([str(folder)]))
 
 
 def cli_program_name() -> str:

@@ -23,6 +23,7 @@ from worker.component import Component
 from worker.definition.entry import Entry
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
+from worker.runtime.sentry import Scopes
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.
@@ -71,6 +72,7 @@ class DecodedMessage(NamedTuple):
         incoming: Its row, if an application has sent it in a transaction.
         has_random_id: It is a foreign event with `NO_ID`, so a repeat would not be recognized.
         event: The foreign event from which it was just made. A waiting command has none.
+        sentry_scopes: Those in which the translation of its event has failed.
     """
 
     message: ReceivedMessage
@@ -84,6 +86,7 @@ class DecodedMessage(NamedTuple):
     incoming: IncomingRow | None = None
     has_random_id: bool = False
     event: SourceEvent | None = None
+    sentry_scopes: Scopes | None = None
 
     @property
     def is_event(self) -> bool:

@@ -54,7 +54,7 @@ def pointers_to_error(error: BaseException | None, command_id: object) -> LogLin
     own_frames = [
         (frame, line)
         for frame, line in frames
-        if frame.f_globals.get("__name__", "").partition(".")[0] in packages
+        if str(frame.f_globals.get("__name__")).partition(".")[0] in packages
     ]
     frame, line = (own_frames or frames)[-1]
     return {"file": frame.f_code.co_filename, "line": line, **fields}
@@ -132,7 +132,7 @@ class FailureLog:
     ) -> None:
         """Add a failed attempt to `errors`."""
         number = attempt.counted_attempts
-        scopes = sentry.current_scopes()
+        scopes = item.sentry_scopes or sentry.current_scopes()
         self.errors.append(
             FailedAttempt(error, item.command_id, item.message.type, number, is_last, scopes)
         )

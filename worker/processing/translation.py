@@ -31,6 +31,7 @@ from worker.processing.event_repeats import MAX_SECONDS_BETWEEN_VERSIONS, descri
 from worker.processing.failure_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
+from worker.runtime import sentry
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
@@ -90,7 +91,10 @@ class EventTranslator:
         self, message: ReceivedMessage, delivery_tag: int = 0, is_suspected_poison: bool = False
     ) -> DecodedMessage:
         """Translate an event. The result has neither command nor error if the event is ignored."""
-        item = self._match_and_read(message, self._translate)
+        with sentry.isolate():
+            item = self._match_and_read(message, self._translate)
+            if item.error is not None:
+                item = item._replace(sentry_scopes=sentry.current_scopes())
         return item._replace(delivery_tag=delivery_tag, is_suspected_poison=is_suspected_poison)
 
     def describe_crashing_message(

@@ -106,6 +106,11 @@ class CommandScopes:
             yield
 
 
+def isolate() -> AbstractContextManager[object]:
+    """Enclose a project's code in a new scope."""
+    return _sdk().isolation_scope() if _has_scopes() else _NO_SCOPE
+
+
 def current_scopes() -> Scopes | None:
     """Return the scopes of the running command, for a report that is made after its end."""
     if not _has_scopes():

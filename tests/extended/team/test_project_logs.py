@@ -182,6 +182,22 @@ def test_a_failed_attempt_names_its_place_and_the_command_that_shows_its_text(jo
     assert SENDERS_TEXT in jobs.call(*line["see"].split()[-2:])
 
 
+RAISE_WITHOUT_A_MODULE = """
+import structlog
+from tests.sample import with_reports
+names = {"__name__": None, "structlog": structlog}
+with_reports.note = lambda *_: exec("structlog.get_logger().info('probe'); 1 / 0", names)
+"""
+
+
+def test_code_without_the_name_of_a_module_can_log_and_fail(jobs):
+    jobs.send("")
+    consumer = jobs.start("consume", IMPORT_SCRIPT=RAISE_WITHOUT_A_MODULE)
+    jobs.wait_for(finished=0, dead=1)
+    assert consumer.stop() == 0
+    assert log_lines(consumer, "probe")
+
+
 START_DJANGO = """
 import atexit, django, django.conf, django.dispatch
 atexit.register(logging.getLogger("tests.own").info, "probe")

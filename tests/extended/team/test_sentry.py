@@ -9,6 +9,7 @@ from sqlalchemy import make_url
 
 from tests.sample.with_reports import SENDERS_TEXT
 from tests.support import interpreter
+from tests.support.journeys import journeys_of
 from tests.support.project import environment
 from tests.support.waiting import wait_for
 from worker.tooling.dev.ports import find_free_port
@@ -71,6 +72,16 @@ def handle(self, command, original=JobHandler.handle):
     return original(self, command)
 JobHandler.handle = handle
 sentry_sdk.set_tag("region", "north")
+"""
+SET_USER_IN_SUBSCRIPTION = """
+import sentry_sdk
+from tests.sample.with_events_and_commands import _PREFIX, Arrived
+from tests.sample.with_reports import AGGREGATES, TASK_HANDLERS, Start
+from worker import Subscription
+def arrived(event: Arrived) -> Start:
+    sentry_sdk.set_user({"id": event.place})
+    raise LookupError
+SUBSCRIPTIONS = [Subscription(f"{_PREFIX}.fanout", "trip.Arrived", arrived)]
 """
 
 
@@ -208,3 +219,19 @@ def test_commands_that_set_a_user_share_a_segment(jobs):
     jobs.start("tasks")
     jobs.wait_for(finished=20)
     assert "run alone" not in consumer.log()
+
+
+def test_the_user_of_a_subscription_is_only_in_the_report_of_its_event(jobs):
+    (jobs.folder / "shop").mkdir()
+    (jobs.folder / "shop/component.py").write_text(START_SENTRY + SET_USER_IN_SUBSCRIPTION)
+    with journeys_of(jobs.system) as journeys:
+        journeys.declare_and_bind_queue()
+        journeys.arrive("ann")
+        journeys.arrive("bob")
+        settings = {"AGGREGATES": "shop.component", "PYTHONPATH": str(jobs.folder)}
+        jobs.start("consume", MAX_ATTEMPTS="1", **settings)
+        wait_for(lambda: len(jobs.notes("sentry")) == 2, "the reports of the events")
+        jobs.send("command:raise")
+        wait_for(lambda: len(jobs.notes("sentry")) == 3, "the report of the command")
+    users = [each.get("user") for each in jobs.notes("sentry")]
+    assert users == [{"id": "ann"}, {"id": "bob"}, None]
