@@ -35,6 +35,7 @@ def test_a_step_that_waits_for_a_reader_stops_no_command_and_can_be_repeated(
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
         later_tables = "incoming_commands, remembered_migrations, outbox_publications"
         owner.execute(text(f"DROP TABLE {later_tables} CASCADE"))
+        owner.execute(text("ALTER TABLE inbox DROP COLUMN event_digest"))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c030'"))
         reader.execute(text(f"BEGIN ISOLATION LEVEL {isolation}"))
         reader.execute(text("SELECT count(*) FROM retries"))
@@ -61,6 +62,7 @@ def test_the_drop_of_an_index_stops_no_command_and_can_be_repeated(postgresql_co
     select_index = text("SELECT to_regclass('ix_retries_undated')")
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
         owner.execute(text("CREATE INDEX ix_retries_undated ON retries (component)"))
+        owner.execute(text("ALTER TABLE inbox DROP COLUMN event_digest"))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c034'"))
         reader.execute(text("BEGIN"))
         reader.execute(text("SELECT count(*) FROM retries"))
