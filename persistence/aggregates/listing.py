@@ -6,6 +6,7 @@ from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
+from sqlalchemy.sql import operators
 
 from domain.ids import AggregateId
 from persistence.aggregates.converted_fields import as_declared
@@ -37,12 +38,17 @@ def is_stored_as_json(column: sa.Column[Any]) -> bool:
 def binds_in_two_ways(
     connection: sa.Connection, column: sa.ColumnElement[Any], value: Any, compared: Any
 ) -> bool:
-    """Tell whether a row with this value would differ from what a filter compares it with."""
+    """Tell whether a type adds a random part to a value, so that no row would equal `compared`."""
     if value is None or not is_custom(column.type):
         return False
-    # The database compares them, because a type may also encrypt or decrypt in SQL.
-    is_equal = sa.literal(value, column.type) == compared
-    return connection.scalar(sa.select(is_equal)) is False
+    # The database compares them, because a type may also encrypt in SQL.
+    bound_type = column.type.coerce_compared_value(operators.eq, value)
+    is_steady = sa.literal(value, bound_type) == sa.literal(value, bound_type)
+    if connection.scalar(sa.select(is_steady)) is not False:
+        return False
+    # The type's own comparison may decrypt the column.
+    is_found = sa.literal(value, column.type) == compared
+    return not connection.scalar(sa.select(is_found))
 
 
 def explain_random_column(name: str) -> str:

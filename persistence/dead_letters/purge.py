@@ -76,8 +76,8 @@ def _require_one_kind(database: Database, component: str, chosen: DeadLetterSele
     if not is_clear:
         raise ValueError(
             f"The id {chosen.aggregate} selects the types {', '.join(sorted(types))}, which may be"
-            " those of other kinds of aggregate. Nothing was deleted. Select by `type` or by `ids`,"
-            " and without `aggregate_type`."
+            " those of other kinds of aggregate. Nothing was deleted. Select by `ids` instead, or"
+            " by `type` and without `aggregate_type`."
         )
 
 

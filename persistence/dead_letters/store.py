@@ -31,8 +31,8 @@ from persistence.tables import dead_letters
 from persistence.waiting.encoding import holds_foreign_event, holds_run
 
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of a body that is listed
-# A larger body gets statements of its own. In the JSON of a batch, it would be copied many times.
-MAX_BATCHED_BODY_BYTES = 8 * 2**20
+# Further bodies get statements of their own. The JSON of a batch has twice their size.
+MAX_BATCHED_BODY_BYTES = 2 * 2**20
 _BODY_PART_BYTES = 4 * 2**20
 _MAX_VALUE_BYTES = 2**30
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
@@ -156,10 +156,12 @@ class DeadLetterStore(InsertBuffer):
     def __init__(self, transaction: Transaction, component: str) -> None:
         super().__init__(transaction, component)
         self._single_rows: list[tuple[dict[str, Any], CutRow | None]] = []
+        self._body_bytes = 0
 
     def add(self, letter: DeadLetter) -> None:
         row = self._build_row(letter)
-        is_large = letter.cut_row or len(letter.command.body) > MAX_BATCHED_BODY_BYTES
+        self._body_bytes += len(letter.command.body)
+        is_large = letter.cut_row or self._body_bytes > MAX_BATCHED_BODY_BYTES
         if is_large or self._single_rows:  # Those behind a large one keep their order.
             self._single_rows.append((row, letter.cut_row))
         else:
@@ -173,12 +175,12 @@ class DeadLetterStore(InsertBuffer):
             if cut_row:
                 whole = {"body": select_body_of_row(cut_row.id), "body_bytes": cut_row.body_bytes}
                 self._insert(row | whole)
-            elif self._transaction.is_postgresql and len(row["body"]) > MAX_BATCHED_BODY_BYTES:
+            elif self._transaction.is_postgresql and len(row["body"]) > _BODY_PART_BYTES:
                 self._insert_in_parts(row, alive)
             else:
                 self._insert(row)
             alive()
-        if self._single_rows and not self._transaction.is_postgresql:
+        if self._body_bytes > _BODY_PART_BYTES and not self._transaction.is_postgresql:
             # SQLite keeps the parameters of a statement, so the pool must replace the connection.
             self._transaction.connection.connection.invalidate(soft=True)
 

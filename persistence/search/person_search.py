@@ -62,7 +62,7 @@ _TWO_LETTERS_OF_ONE_WORD = re.compile("[A-Za-z][a-z]|[A-Z][A-Z]")  # This one re
 _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 # A mail address, or else a word, which may have several parts, as `O'Brien-Lee` or `47.11` do.
 # An apostrophe joins too, but not in `Ann's` or in Python's `b'Ann'`. So does a decimal comma.
-_PART = r"(?:(?![bru]')\w+['\u2019](?!s\b))*\w+(?:(?<=\d),\d+)*"
+_PART = r"(?:(?![bru]')\w+['\u2019](?!s\b))*\w+(?:(?<=\d),\d\d?\b)?"
 _ADDRESS_OR_WORD = re.compile(
     rf"{_PART}(?:[-.+&]+{_PART})*@\w+(?:[-.]+\w+)* | {_PART}(?:[-.]{_PART})*",
     re.VERBOSE | re.IGNORECASE,
@@ -493,10 +493,18 @@ class PersonSearch:
         wholes = _spans_of_uuids_and_times(reading.folded)
         return [span for span in spans if not any(_is_inside_span(wholes, edge) for edge in span)]
 
+    def _is_other_number(self, found: str) -> bool:
+        """Tell whether dots change the meaning, as in `12345.67` and `192.168.11.1`.
+
+        Otherwise digits match in any groups, as those of a phone number do.
+        """
+        digits = _digits_and_dots(found)
+        dots_matter = "." in self._dotted_digits or digits.count(".") == 1
+        return dots_matter and digits != self._dotted_digits
+
     def _describe_match(self, reading: Reading, start: int, end: int) -> _Match:
         longer_word = _longer_word_around(reading, start, end)
-        # Digits match in any groups, but `12345.67` and `192.168.11.1` differ by their dots.
-        if not longer_word and _digits_and_dots(reading.folded[start:end]) != self._dotted_digits:
+        if not longer_word and self._is_other_number(reading.folded[start:end]):
             longer_word = _as_written(reading)[start:end]
         return _Match(
             word=_word_around(reading, start, end),

@@ -105,7 +105,7 @@ class TextSearch:
         if not value.isascii():
             return False
         data = value.encode() if isinstance(value, str) else value
-        if b"\\u" in data or b"\0" in data or b"&#" in data or b"%" in data:
+        if b"\\u" in data or b"\0" in data or b"&" in data or b"%" in data:
             return False
         letters = data.lower().translate(None, _ALL_BUT_LETTERS)
         if not all(run in letters for run in self._letter_runs):
@@ -194,7 +194,7 @@ class ColumnTextSearch(NamedTuple):
             # This format has a backslash for each backslash, NUL and byte that is not ASCII.
             escaped = sa.func.encode(data, "escape", type_=sa.Text)
             conditions.append(sa.func.strpos(escaped, "\\") > 0)
-            conditions.append(sa.func.strpos(escaped, "&#") > 0)
+            conditions.append(sa.func.strpos(escaped, "&") > 0)
             conditions.append(sa.func.strpos(escaped, "%") > 0)
             conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
         return sa.or_(*conditions)
@@ -350,8 +350,8 @@ def _possible_unescapings(text: str) -> Iterator[str]:
     if "\\" not in text:
         return
     yield from _possible_backslash_readings(text)
-    if '"' not in text and "'" not in text:
-        # Escapes stand in quotes. So `CORP\tina` most likely has no tab.
+    if not (text.lstrip().startswith(('"', "{", "[")) or _UNICODE_ESCAPE.search(text)):
+        # Outside JSON, `CORP\tina` most likely has no tab.
         yield plain_text
 
 

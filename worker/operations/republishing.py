@@ -39,6 +39,8 @@ from worker.settings import Settings
 
 EVENTS_PER_PAGE = 200  # A new event waits behind at most so many old ones.
 RELAY_POLL_SECONDS = 0.02
+MAX_COUNT_DELAY_SECONDS = 8.0  # A stream updates its length only every five seconds.
+COUNT_POLL_SECONDS = 0.5
 MAX_PAUSE_SECONDS = 1.0
 
 _CREATE_PLAN = "CREATE TABLE events (command_id, position, subject_type, subject_id, version)"
@@ -195,7 +197,8 @@ class Republication(AbstractContextManager["Republication"]):
                     self._publish(broker, queue, list(self._read_messages(page)))
                     report_progress(self.sent, 0.0)
                     _make_room(started_at)
-                self._require_all_kept(earlier_count, _count_unconsumed(broker, queue))
+                if earlier_count is not None:
+                    self._require_length(broker, queue, earlier_count + self.sent)
         except (BrokerUnavailable, Unsendable) as error:
             raise self._stopped(f"The broker does not take them: {error}.") from error
 
@@ -212,16 +215,17 @@ class Republication(AbstractContextManager["Republication"]):
         if publisher.was_refused:
             raise self._stopped(f"The queue {queue!r} refuses events, and is probably full.")
 
-    def _require_all_kept(self, earlier_count: int | None, count: int | None) -> None:
-        """Compare the queue's lengths: by default, a full one confirms and drops its oldest."""
-        if earlier_count is None or count is None:
-            return
-        missing_count = earlier_count + self.sent - count
-        if missing_count > 0:
-            raise self._stopped(
-                f"The queue has no consumer, and yet {missing_count:,} of its messages are gone."
-                " It is probably full, and drops its oldest."
-            )
+    def _require_length(self, broker: Broker, queue: str, expected_count: int) -> None:
+        """Count the queue's messages: by default, a full one confirms and drops its oldest."""
+        deadline = monotonic() + MAX_COUNT_DELAY_SECONDS
+        while (count := _count_unconsumed(broker, queue)) is not None and count < expected_count:
+            if monotonic() > deadline:
+                raise EventsNotTaken(
+                    f"The queue has no consumer, and yet {expected_count - count:,} of its messages"
+                    " are gone. Unless they have expired, or a program polls them, it is full and"
+                    " drops its oldest. Then make room, and repeat this command."
+                )
+            sleep(COUNT_POLL_SECONDS)
 
     def _stopped(self, reason: str) -> EventsNotTaken:
         return EventsNotTaken(f"{reason} {self.describe_stop()}")

@@ -58,7 +58,7 @@ def test_a_queue_that_is_deleted_meanwhile_fails_the_command(system, channel, mo
         system.call_in_process("republish", "--since", "1h", "--to", queue, "--yes")
 
 
-@pytest.mark.parametrize("queue_type", ["classic", "quorum"])
+@pytest.mark.parametrize("queue_type", ["classic", pytest.param("quorum", marks=pytest.mark.long)])
 def test_a_queue_that_drops_its_oldest_fails_the_command(system, channel, queue_type):
     apply(system, 5)
     queue = f"{system.name}.small"
@@ -69,3 +69,11 @@ def test_a_queue_that_drops_its_oldest_fails_the_command(system, channel, queue_
         republish(system, queue)
     channel.queue_delete(queue)
     assert "3 of its messages are gone" in failure.value.stderr
+
+
+def test_a_stream_whose_length_lags_fails_nothing(system, channel):
+    apply(system, 5)
+    queue = f"{system.name}.stream"
+    channel.queue_declare(queue, durable=True, arguments={"x-queue-type": "stream"})
+    assert json.loads(republish(system, queue))["republished"] == 5
+    channel.queue_delete(queue)

@@ -4,6 +4,7 @@ import json
 import resource
 from contextlib import closing
 from hashlib import sha256
+from random import Random
 from time import sleep
 from uuid import uuid4
 
@@ -188,7 +189,9 @@ class SlowLink(Proxy):
 
 @pytest.mark.parametrize("either_system", ["postgresql"], indirect=True)
 def test_one_that_takes_longer_to_send_than_a_statement_may_take_is_kept_whole(senders):
-    large = senders.send("commands", "large", 20 * MB)
+    bodies = [Random(size).randbytes(size) for size in (8 * 2**20, 20 * MB)]
+    for body in bodies:
+        senders.owner.channel.basic_publish("", senders.system.queue, body)
     senders.send("commands", "next")
     url = make_url(as_worker(senders.system.database_url))
     broker_url = senders.system.amqp_url.partition("?")[0]
@@ -198,4 +201,4 @@ def test_one_that_takes_longer_to_send_than_a_statement_may_take_is_kept_whole(s
             DATABASE_URL=url.set(port=link.port).render_as_string(hide_password=False),
         )
         senders.wait_for_places(consumer, 1)
-    assert senders.dead_hashes() == [large]
+    assert senders.dead_hashes() == sorted(sha256(body).hexdigest() for body in bodies)
