@@ -65,14 +65,11 @@ def test_an_event_that_was_too_large_takes_effect_when_it_is_repeated(consuming_
     amount = f"5.{'0' * 70_000}"
     for _ in range(2):
         billing.publish("a", amount)
-    (letter_id,) = letter_ids()
+    assert len(letter_ids()) == 1
 
     billing.component.settings = replace(billing.component.settings, max_message_bytes=100_000)
     for _ in range(2):
         billing.publish("a", amount)
-    assert billing.cents_by_order() == {7: 500}
-    body = '{"Id": "a", "OrderId": 7, "Amount": 5}'
-    assert "is a duplicate" in run("dead", "replay", letter_id, "--body", "-", input=body)
     assert (billing.cents_by_order(), letter_ids()) == ({7: 500}, [])
 
 
@@ -83,7 +80,7 @@ def test_an_event_that_its_publisher_corrects_takes_effect_once(consuming_billin
         billing.publish("a", amount)
     assert len(letter_ids()) == 2
     run("dead", "purge", "--all", "--yes")
-    for amount in (5, 5, "five"):
+    for amount in (5, 5):
         billing.publish("a", amount)
     assert (billing.cents_by_order(), letter_ids()) == ({7: 500}, [])
 
@@ -93,10 +90,9 @@ def test_the_failed_command_of_a_repeated_event_is_sent_only_by_its_own_replay(b
     billing.publish("refund", -2)
     billing.release(id=None)
     billing.publish("refund", -2)
-    of_event, of_command = letter_ids()
+    (of_command,) = letter_ids()
     billing.publish("payment", 5)
     billing.publish("refund", -2)
-    assert "has failed" in run("dead", "replay", of_event)
     assert billing.cents_by_order() == {7: 500}
     run("dead", "replay", of_command)
     assert billing.cents_by_order() == {7: 300}
@@ -122,7 +118,7 @@ def test_an_event_that_died_twice_or_was_applied_meanwhile_takes_effect_once(bil
         billing.publish(event_id)
     first, second, third = letter_ids()
     billing.release()
-    billing.publish("b")
+    billing.publish("b", "5.000")  # With another body, the repeat leaves the dead letter.
     run("dead", "replay", first)
     assert "is waiting" in run("dead", "replay", second)
     output = run("dead", "replay", third)

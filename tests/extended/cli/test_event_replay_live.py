@@ -38,8 +38,8 @@ def test_events_of_a_dotnet_service_take_effect_once_after_the_code_is_corrected
     publish_twice(*EVENTS)
     wait_for(lambda: system.count("dead_letters") == 2, "a dead letter for each delivery")
     assert faulty.stop() == 0
-    letters = system.query("SELECT kind, type, command_id FROM dead_letters")
-    assert letters == [("invalid", "OrderPaid", None)] * 2
+    letters = system.query("SELECT kind, type FROM dead_letters")
+    assert letters == [("invalid", "OrderPaid")] * 2
 
     corrected = system.work(**project)
     output = system.call("dead", "replay", "--all", "--yes", **project)

@@ -87,7 +87,7 @@ def test_migrate_warns_and_succeeds(customers):
     broken, _ = customers.create(count=2)
     store(customers.database, "customers.tier", broken, "silver")
 
-    result = worker("migrate")
+    result = worker("migrate", "--new")
 
     assert result.exit_code == 0
     assert f"customers.tier cannot be loaded in 1 of 2 aggregates checked, such as {broken}" in (

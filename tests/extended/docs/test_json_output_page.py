@@ -140,6 +140,7 @@ def test_the_commands_print_the_keys_of_the_page(
     with monkeypatch.context() as patch:
         patch.setenv("DECLARE", "false")
         page.run("doctor")
+    system.call("migrate", "--new")
     system.declare()
     system.work()
     watch = system.start("watch", "--json")
