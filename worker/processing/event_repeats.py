@@ -41,6 +41,8 @@ MAX_SECONDS_BETWEEN_VERSIONS = 60.0  # of one event, if its publisher sends seve
 # Larger bodies are compared byte by byte, which takes less time and memory. The inbox has hashes
 # that depend on this number.
 _MAX_NORMALIZED_BYTES = 64 * 1024
+_parse_json = json.JSONDecoder(parse_float=str).decode  # A float would lose digits.
+_write_sorted_json = json.JSONEncoder(sort_keys=True).encode
 
 
 def describe_source(event: ReceivedMessage, subscription: Subscription) -> SourceEvent:
@@ -58,8 +60,7 @@ def event_digest(event: ReceivedMessage) -> str:
     body = event.body
     if len(body) <= _MAX_NORMALIZED_BYTES:
         with suppress(ValueError, RecursionError):  # It is no JSON.
-            content = json.loads(body, parse_float=str)  # A float would lose digits.
-            body = json.dumps(content, sort_keys=True).encode()
+            body = _write_sorted_json(_parse_json(body.decode("utf-8-sig"))).encode()
     return f"{read_schema_version(event.headers)} {sha256(body).hexdigest()}"
 
 
@@ -71,7 +72,7 @@ def _stand_in_id(event: ReceivedMessage, digest: str, subscription: Subscription
     """Derive an id from all that the function `id` could see of an event."""
     parts = ["unread", subscription.exchange, subscription.label, digest]
     if subscription.is_raw or subscription.envelope_fields:
-        parts.append(json.dumps(vars(envelope_of(event)), sort_keys=True))
+        parts.append(_write_sorted_json(vars(envelope_of(event))))
     return derive_command_id(*parts)
 
 
