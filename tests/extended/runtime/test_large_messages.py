@@ -34,7 +34,7 @@ class Senders:
     def __init__(self, owner):
         self.owner = owner
         self.system = owner.system
-        # SQLite runs in the consumer, and makes one more copy of a value than libpq.
+        # SQLite runs in the consumer, and makes two more copies of a value.
         self.further_megabytes = 100 if self.system.database_url.startswith("sqlite") else 0
         self.queues = {
             "commands": self.system.queue,
