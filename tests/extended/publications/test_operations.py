@@ -80,7 +80,7 @@ def test_forget_waits_for_unsent_publications_and_erases_those_that_were_set_asi
         with pytest.raises(subprocess.CalledProcessError) as refusal:
             call(bus, "forget", *person, "--yes", "--wait", "0")
         assert f"{TABLE}: 3 (publications are sent first)" in refusal.value.stdout
-        assert "`set-aside`" in refusal.value.stderr
+        assert "`doctor` names the cause" in refusal.value.stderr
 
         assert "Set 4 publications aside" in call(bus, "set-aside", bus.name(), "--yes")
         assert (bus.unsent(), bus.unsent("second")) == (0, 1)
