@@ -1,5 +1,5 @@
 # The component without anything it does not need to run: no pip of its own, no compiler, no tests.
-FROM python:3.13.15-slim-bookworm AS build
+FROM python:3.15.1-slim-trixie AS build
 WORKDIR /app
 COPY requirements.lock .
 RUN python -m venv --without-pip /venv \
@@ -15,7 +15,7 @@ RUN rm requirements.lock && /venv/bin/python -m compileall -q . \
     && mkdir ddd_component.dist-info && echo "Version: $VERSION" >ddd_component.dist-info/METADATA
 
 # This base has tzdata and ca-certificates. Another one needs them too, for schedules and for tasks.
-FROM python:3.13.15-slim-bookworm
+FROM python:3.15.1-slim-trixie
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 RUN groupadd --system --gid 10001 component \
     && useradd --system --uid 10001 --gid component --no-create-home --shell /usr/sbin/nologin component

@@ -1,20 +1,14 @@
-# Everything a person or CI does here. Needs Python 3.11 or newer; `make` alone lists the targets.
+# Everything a person or CI does here. Needs Python 3.15 or newer; `make` alone lists the targets.
 
 PYTHON := .venv/bin/python
 MKDOCS := NO_MKDOCS_2_WARNING=1 $(PYTHON) -m mkdocs
 MINUTES ?= 3
-VERSION = 3.14
 PROCESSES ?= 4
 PARALLEL = -m pytest --numprocesses $(PROCESSES) --dist worksteal
 ARGS ?=
 # The folders that `test` leaves to `test-extended`.
 EXTENDED = tests/chaos tests/extended tests/upgrades
 CORE = -m "not long" $(addprefix --ignore=,$(EXTENDED))
-# What another version of Python can change: annotations, bytecode, coroutines and the checks of certificates.
-BY_PYTHON = tests/features tests/unit/domain tests/unit/schemas tests/unit/test_derived.py \
-	tests/unit/worker/definition tests/unit/worker/tasks tests/unit/worker/amqp/test_authorities.py \
-	tests/extended/operations/test_json_lines.py tests/extended/console/test_routes.py \
-	tests/extended/explore/test_explore.py tests/unit/worker/processing/test_mistakes.py
 # Where an older library differs most: migrations, schemas, settings, the ORM and both drivers.
 MIGRATIONS = tests/extended/migrations
 BY_LIBRARY = tests/unit/persistence/config tests/unit/persistence/schema/test_comparing.py \
@@ -33,7 +27,7 @@ TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL) --durations=10
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-others demo example example-wallet example-test run test test-extended test-all test-python test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
+.PHONY: help setup setup-lowest demo example example-wallet example-test run test test-extended test-all test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -44,9 +38,7 @@ setup: .venv/installed ## set up .venv from the lock file (other targets do it, 
 	@sh tools/setup.sh requirements-dev.lock
 	@touch $@
 
-setup-others: setup ## set up what test-python and test-lowest need (they do it, too)
-	@$(MAKE) --no-print-directory .venv/python-$(VERSION)/installed
-	@$(MAKE) --no-print-directory .venv/lowest/installed
+setup-lowest: .venv/lowest/installed ## set up what test-lowest needs (it does that, too)
 
 # What the component needs to run is a quarter of that.
 .venv/runnable: requirements.lock tools/setup.sh
@@ -85,15 +77,6 @@ test-all: ## both of these, as CI runs them
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory test-extended
 
-test-python: PYTHON := .venv/python-$(VERSION)/bin/python
-test-python: .venv/python-$(VERSION)/installed ## the tests whose result can differ on Python VERSION (3.14)
-	@$(TEST) $(or $(ARGS),-m "not server and not long" $(BY_PYTHON))
-
-# Python compiles the few modules that tests import faster than pip compiles all.
-.venv/python-%/installed: .venv/installed
-	@python="$$(sh tools/python.sh $*)" && PIP_COMPILE=no PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
-	@touch $@
-
 test-lowest: PYTHON := .venv/lowest/bin/python
 test-lowest: .venv/lowest/installed ## the tests of `test`, with the lowest versions that pyproject.toml allows
 	@$(TEST) $(or $(ARGS),$(CORE))
@@ -102,9 +85,9 @@ test-lowest-short: PYTHON := .venv/lowest/bin/python
 test-lowest-short: .venv/lowest/installed ## a few tests with these versions, as CI runs them
 	@$(TEST) -m "not long" $(BY_LIBRARY) $(ARGS)
 
-# Some of these versions have no wheels for a newer Python.
+# Python compiles the few modules that tests import faster than pip compiles all.
 .venv/lowest/installed: requirements-lowest.lock .venv/installed
-	@python="$$(sh tools/python.sh 3.11)" && PIP_COMPILE=no PYTHON3="$$python" sh tools/setup.sh $< $(@D)
+	@PIP_COMPILE=no sh tools/setup.sh $< $(@D)
 	@touch $@
 
 long: setup ## the long tests, too, and which lines no test goes through: over an hour

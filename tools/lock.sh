@@ -9,7 +9,7 @@ trap 'rm -rf "$folder"' EXIT
 "$folder/bin/python" -m pip -qq --disable-pip-version-check install uv
 
 compile() {
-    "$folder/bin/uv" --quiet pip compile "$@" --upgrade --universal --python-version 3.11 \
+    "$folder/bin/uv" --quiet pip compile "$@" --upgrade --universal --python-version 3.15 \
         --generate-hashes --no-emit-index-url --no-emit-find-links --custom-compile-command "make lock" >/dev/null
 }
 compile pyproject.toml --all-extras --output-file requirements-dev.lock
@@ -22,7 +22,9 @@ compile pyproject.toml --extra project --constraint requirements-dev.lock \
 compile pyproject.toml --extra catalog --extra project --extra tracing --resolution lowest-direct \
     --no-deps --output-file "$folder/lowest.txt"
 echo 'anyio<4.15' >>"$folder/lowest.txt" # Later ones warn of the lowest starlette's test client.
+# The lint does not run there, and the import-linter that fits has no build for our Python.
 compile pyproject.toml --all-extras --constraint "$folder/lowest.txt" --no-annotate \
+    --no-emit-package import-linter --no-emit-package grimp \
     --output-file requirements-lowest.lock
 # An older pip wants `name[extra]` in the list, where that is what another package asks for.
 compile tools/libraries/requirements.in --no-strip-extras --output-file tools/libraries/requirements.lock

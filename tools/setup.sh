@@ -32,18 +32,17 @@ step() {
 }
 
 new_enough() {
-    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 11))' >/dev/null 2>&1
+    "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' >/dev/null 2>&1
 }
 
-# The system's own comes first: one that pyenv has built takes a fifth longer for everything.
 find_python() {
-    for name in ${PYTHON3:-} /usr/bin/python3 python3.14 python3.13 python3.12 python3.11 python3; do
+    for name in ${PYTHON3:-} python3.15 python3; do
         if new_enough "$name"; then
             command -v "$name"
             return
         fi
     done
-    fail "Python 3.11 or newer is needed; install it, or name it: make setup PYTHON3=/path/to/python3"
+    fail "Python 3.15 or newer is needed; install it, or name it: make setup PYTHON3=/path/to/python3"
 }
 
 # Debian and Ubuntu keep a part of the venv module in a package of its own.

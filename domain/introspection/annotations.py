@@ -5,6 +5,7 @@ Quoted names and `type` aliases become the types that they stand for.
 
 import inspect
 import sys
+from annotationlib import Format
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import MISSING, Field, fields
 from types import NoneType, UnionType
@@ -14,16 +15,9 @@ from domain.introspection import DefinitionError
 from domain.json_values import JsonValue
 from domain.meta import Meta
 
-# From Python 3.14 on, an unquoted annotation may use a name that exists only for type checkers.
-# Reading it then fails, unless such names are kept as forward references.
-if sys.version_info >= (3, 14):
-    from annotationlib import Format
-
-    _ANNOTATION_OPTIONS: dict[str, Any] = {"format": Format.FORWARDREF}
-    _SIGNATURE_OPTIONS: dict[str, Any] = {"annotation_format": Format.FORWARDREF}
-else:
-    _ANNOTATION_OPTIONS: dict[str, Any] = {}
-    _SIGNATURE_OPTIONS: dict[str, Any] = {}
+# An unquoted annotation may use a name that exists only for type checkers. Reading it then fails,
+# unless such names are kept as forward references.
+_ANNOTATION_FORMAT = Format.FORWARDREF
 
 
 class ParsedAnnotation(NamedTuple):
@@ -174,12 +168,12 @@ def qualified_class_name(cls: type[Any]) -> str:
 
 def get_annotations(owner: Callable[..., Any]) -> dict[str, Any]:
     """Return the annotations of a class or function, even if they use undefined names."""
-    return inspect.get_annotations(owner, **_ANNOTATION_OPTIONS)
+    return inspect.get_annotations(owner, format=_ANNOTATION_FORMAT)
 
 
 def signature(function: Callable[..., Any]) -> inspect.Signature:
     """Return the signature of a callable, even if its annotations use undefined names."""
-    return inspect.signature(function, **_SIGNATURE_OPTIONS)
+    return inspect.signature(function, annotation_format=_ANNOTATION_FORMAT)
 
 
 def resolve_forward_references(
@@ -258,7 +252,7 @@ def _is_optional_annotation(hint: Any) -> bool:
 
 
 def _is_type_alias(hint: Any) -> bool:
-    # Compare by name: Python 3.11 lacks the class, and typing_extensions has one of its own.
+    # Compare by name: typing_extensions may have a class of its own.
     return type(hint).__name__ == "TypeAliasType"
 
 

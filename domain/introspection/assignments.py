@@ -81,7 +81,7 @@ def _add_assignments(found: Assignments, code: CodeType) -> None:
         if store.opname != "STORE_ATTR":
             continue
         found.names.add(store.argval)
-        # Since Python 3.13, one instruction may load the value and the object.
+        # One instruction may load the value and the object.
         owner = load.argval[-1] if isinstance(load.argval, tuple) else load.argval
         if owner != "self":
             found.names_on_others.add(store.argval)

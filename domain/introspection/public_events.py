@@ -233,5 +233,5 @@ def _generate_public_event(
             f"{qualified_class_name(domain_event)} cannot be published with the key {key!r}:"
             f" {error}. Declare it with `@message`."
         ) from error
-    event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
+    event.__module__ = domain_event.__module__  # `make_dataclass` resets it
     return event

@@ -102,15 +102,6 @@ _HOST_FAILURE_PATTERN = re.compile(r"^- (host: .*)$", re.MULTILINE)
 PLAN_LIFETIME_SECONDS = 1.0  # Cached query plans are discarded this often.
 _SQLITE_STEPS_BETWEEN_SIGNAL_CHECKS = 100_000
 _USABLE_TRANSACTION_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
-# psycopg can limit a wait by itself from 3.3.6 on.
-_HAS_WAIT_TIMEOUT = hasattr(errors, "_WaitTimeout")
-
-
-class _OwnWaitTimeout(Exception):
-    """Stands for psycopg's exception in its older versions."""
-
-
-_WaitTimeout = errors._WaitTimeout if _HAS_WAIT_TIMEOUT else _OwnWaitTimeout
 
 
 def timeout_startup_options(deadline: float | None) -> str:
@@ -345,10 +336,8 @@ class PostgresConnection(psycopg.Connection[Any]):
         if self.deadline is None:
             return super().wait(gen, interval)
         try:
-            if _HAS_WAIT_TIMEOUT:
-                return super().wait(gen, interval, self.deadline)
-            return super().wait(_with_timeout(gen, self.deadline), interval)
-        except _WaitTimeout as error:
+            return super().wait(gen, interval, self.deadline)
+        except errors._WaitTimeout as error:
             self.pgconn.finish()  # A late answer would be taken for that of the next query.
             raise NoAnswer(f"no answer within {self.deadline:g} s") from error
 
@@ -366,20 +355,6 @@ class _PrefixingCursor(psycopg.ClientCursor[Any]):
         while self.nextset():
             pass
         return self
-
-
-def _with_timeout(steps: Generator[Any, Any, Any], seconds: float) -> Generator[Any, Any, Any]:
-    """Pass on the steps of a query. psycopg resumes them after each interval, even if idle."""
-    end = monotonic() + seconds
-    try:
-        awaited = next(steps)
-        while True:
-            ready = yield awaited
-            awaited = steps.send(ready)
-            if monotonic() > end:
-                raise _WaitTimeout
-    except StopIteration as stop:
-        return stop.value
 
 
 def open_postgresql(

@@ -14,7 +14,7 @@ from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tools.header_owner import find_header_names
 from tools.table_owners import OWNER_BY_TABLE, find_foreign_tables
 
-STANDARD_LIBRARY = sys.stdlib_module_names | {"annotationlib"}  # which is new in Python 3.14
+STANDARD_LIBRARY = sys.stdlib_module_names
 KNOWS = {
     "domain": {"domain"},
     "schemas": {"domain", "schemas", "marshmallow", "apispec", "orjson"},

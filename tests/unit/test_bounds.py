@@ -20,14 +20,13 @@ WITH_PRIVATE_NAMES = (
     "apispec",
 )
 # What an application may have pinned or locked two years ago.
-OF_AN_APPLICATION = {"uvicorn": "0.32.0", "click": "8.1.7", "rich": "13.9.4", "psycopg": "3.2.4"}
+OF_AN_APPLICATION = {"uvicorn": "0.32.0", "click": "8.1.7", "rich": "13.9.4"}
 # Defects that `make test-lowest` would not show.
 DEFECTIVE = [
     ("apispec", "6.8.0"),
     ("marshmallow", "3.26.1"),
     ("marshmallow", "4.0.1"),
     ("marshmallow", "4.1.1"),
-    ("orjson", "3.11.5"),
     ("cronsim", "2.8"),
 ]
 

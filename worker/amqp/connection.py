@@ -35,7 +35,7 @@ _ADVICE_BY_ERROR_PATTERN = {
         "the broker's certificate is from an unknown authority: name the authority's file,"
         " amqps://…?cacertfile=/path/ca.pem"
     ),
-    # Python is stricter from 3.13 on, and rejects certificates made by following older guides.
+    # Python rejects certificates made by following older guides.
     # Each needs an authority key identifier, and an authority's needs critical `basicConstraints`.
     r"certificate verify failed: (.+?) \(_ssl": (
         r"the broker's certificate, or its authority's, is invalid: \1. Issue a new one"

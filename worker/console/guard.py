@@ -123,7 +123,6 @@ def _check_request_host_origin_and_size(request: ConsoleRequest) -> None:
     is_oversized = (
         len(request.scope["path"]) > MAX_URL_PATH_CHARACTERS
         or request.scope["query_string"].count(b"&") > MAX_URL_QUERY_PARAMETERS
-        # Python before 3.12.6 takes seconds to parse a long cookie.
         or len(request.headers.get("cookie", "")) > MAX_ANONYMOUS_REQUEST_BYTES
     )
     if is_oversized:

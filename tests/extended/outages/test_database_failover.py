@@ -127,7 +127,6 @@ def test_the_doctor_shows_the_hosts_as_they_were_written_and_no_password():
     assert "s3cret" not in finding.sentence
 
 
-@pytest.mark.skipif(Version(psycopg.__version__) < Version("3.2.8"), reason="it keeps only one")
 def test_an_error_names_the_reason_for_each_host(pair):
     url = url_of_hosts(pair.primary.port, pair.standby.port, find_free_port(), database="missing")
     with Database(url) as database, pytest.raises(DatabaseUnavailable) as error:

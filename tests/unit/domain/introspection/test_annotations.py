@@ -62,7 +62,6 @@ def test_an_alias_means_the_same_as_its_value(hint, expected):
     assert parse_field_annotations(make_dataclass("Line", [("price", hint)])) == {"price": expected}
 
 
-@pytest.mark.skipif(sys.version_info < (3, 12), reason="the `type` statement needs Python 3.12")
 def test_the_type_statement_makes_an_alias():
     names = {"Money": Money}
     exec("type Many[T] = tuple[T, ...]\ntype Prices = Many[Money] | None", names)

@@ -9,8 +9,6 @@ from tests.support.project import environment
 
 pytestmark = pytest.mark.slow
 
-# Python 3.14 defers the evaluation of annotations by itself.
-PREAMBLE = "" if sys.version_info >= (3, 14) else "from __future__ import annotations"
 PROJECT = """
 from dataclasses import InitVar, dataclass
 from typing import TYPE_CHECKING, ClassVar
@@ -82,7 +80,7 @@ compose(
 
 
 def run(source, folder):
-    (folder / "project.py").write_text(PREAMBLE + source)
+    (folder / "project.py").write_text(source)
     return interpreter.run(["project"], environment(), folder)
 
 

@@ -1,5 +1,5 @@
 # The image of shop. It runs any `shop` command as an unprivileged user.
-FROM python:3.13.15-bookworm AS build
+FROM python:3.15.1-trixie AS build
 WORKDIR /shop
 COPY requirements.lock requirements-dev.lock ./
 RUN pip install --no-cache-dir --require-hashes --requirement requirements-dev.lock \
@@ -18,7 +18,7 @@ RUN --mount=type=secret,id=netrc,target=/login/.netrc \
     && pip --python /venv/bin/python check
 
 # This base has tzdata and ca-certificates. Another one needs them too, for schedules and for tasks.
-FROM python:3.13.15-slim-bookworm
+FROM python:3.15.1-slim-trixie
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 RUN groupadd --system --gid 10001 component \
     && useradd --system --uid 10001 --gid component --no-create-home --shell /usr/sbin/nologin component

@@ -5,6 +5,8 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
       - run: |
           python3 -m venv .venv
           . .venv/bin/activate
