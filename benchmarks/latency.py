@@ -70,7 +70,7 @@ def _messages(here: Stage) -> Sequence[Delivered]:
 
 
 @contextmanager
-def _subscriber(here: Stage, event_count: int) -> Iterator["Subscriber"]:
+def _subscriber(here: Stage, event_count: int) -> Iterator[Subscriber]:
     file = here.folder / "came"
     number = str(event_count)
     arguments = [sys.executable, "-m", "benchmarks.subscriber", here.broker.events, number, file]

@@ -34,7 +34,7 @@ class Step(NamedTuple):
 
 
 def _timed(method: Callable[..., None]) -> Callable[..., None]:
-    def take(world: "TimedWorld", *arguments: Any, **options: Any) -> None:
+    def take(world: TimedWorld, *arguments: Any, **options: Any) -> None:
         begins_period = any(type(each).__name__ in ("EndTrial", "Renew") for each in arguments)
         world.steps.append(Step(process_time(), len(world.commands), begins_period))
         method(world, *arguments, **options)

@@ -107,7 +107,6 @@ class Change:
 
 HandlerMethod: TypeAlias = Callable[[Any, Any], Change | Iterable[Change]]
 
-C = TypeVar("C", bound=Command)
 C_co = TypeVar("C_co", covariant=True)
 C_contra = TypeVar("C_contra", contravariant=True)
 P = ParamSpec("P")
@@ -136,7 +135,7 @@ class HandlesDecorator(Protocol[C_co]):
         """Mark a method as the handler of a command class, and return it unchanged."""
 
 
-def handles(command: type[C]) -> HandlesDecorator[C]:
+def handles[C: Command](command: type[C]) -> HandlesDecorator[C]:
     """Mark the method of a `CommandHandler` or `TaskHandler` for the commands of one class.
 
     The method takes the command. In a `CommandHandler` it returns a `Change`, or an iterable of

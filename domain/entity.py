@@ -50,7 +50,7 @@ class Entity(AggregateRoot[EntityDTO]):
         value: str
 
     @classmethod
-    def create(cls, entity_id: EntityID) -> tuple["Entity", Created]:
+    def create(cls, entity_id: EntityID) -> tuple[Entity, Created]:
         return cls(EntityDTO(entity_id)), cls.Created()
 
     def update(self, value: str) -> Updated:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
 from random import Random
-from typing import Annotated, NewType, TypeVar, dataclass_transform
+from typing import Annotated, NewType, dataclass_transform
 from uuid import UUID, uuid4
 
 from domain.meta import Meta
@@ -29,7 +29,6 @@ _ERROR_CODE_FIELD_DESCRIPTION = (
 )
 _ERROR_REASON_FIELD_DESCRIPTION = "The cause, as a sentence for people."
 
-_Message = TypeVar("_Message")
 
 _utc_now = partial(datetime.now, UTC)
 
@@ -45,7 +44,7 @@ def _new_event_id() -> EventID:
 
 
 @dataclass_transform(frozen_default=True, kw_only_default=True, field_specifiers=(field,))
-def message(cls: type[_Message]) -> type[_Message]:
+def message[MessageT](cls: type[MessageT]) -> type[MessageT]:
     """Declare a command, a task or an event: short for `@dataclass(frozen=True, kw_only=True)`.
 
     Type checkers treat both alike. For further options, such as `slots`, use `dataclass` itself.

@@ -4,11 +4,9 @@ An exception is an arbitrary object. It may raise when an attribute is read, be 
 traceback that `contextlib` assigns to it. Such an exception is replaced by a plain copy.
 """
 
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from domain.exceptions import DomainError
-
-E = TypeVar("E", bound=BaseException)
 
 # A class that defines one of these runs its own code while its exception is merely passed on.
 _HOOKS = frozenset(
@@ -29,7 +27,7 @@ _HOOKS = frozenset(
 )
 
 
-def plain_error(error: E) -> E:
+def plain_error[E: BaseException](error: E) -> E:
     """Return an ordinary exception as it is, and a copy of any other. The original is not changed.
 
     The copy has the same class name, text, notes, traceback and cause. It is a `DomainError`, an

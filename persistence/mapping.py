@@ -21,7 +21,7 @@ from persistence.engine.own_schema import foreign_metadata
 from persistence.table_derivation import add_missing_columns
 
 # This is not kept in `Table.info`, which Alembic would write into migrations.
-_aggregate_of_table: dict[sa.Table, tuple[str, "Mapping"]] = {}
+_aggregate_of_table: dict[sa.Table, tuple[str, Mapping]] = {}
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ class Mapping:
     dto: type[Any]
     table: sa.Table
     properties: Attributes[str, Any] = field(default_factory=dict)
-    parts: tuple["Mapping", ...] = ()
+    parts: tuple[Mapping, ...] = ()
 
     def __post_init__(self) -> None:
         """Add a column to the table for each field that has none."""
@@ -157,7 +157,7 @@ class Mapping:
         is_hidden = all(each is not own_key for each in self.properties.values())
         return [id_column] if is_hidden else None
 
-    def _unused_columns(self, mapping: "Mapping") -> list[sa.Column[Any]]:
+    def _unused_columns(self, mapping: Mapping) -> list[sa.Column[Any]]:
         """Return the columns of this or a part's foreign table that the aggregate does not need."""
         properties = mapping.properties.values()
         has_composite = any(isinstance(each, CompositeProperty) for each in properties)

@@ -21,7 +21,7 @@ _SELECT_INITIALLY_IMMEDIATE = """
 
 
 @contextmanager
-def open_sandbox(database: Database) -> Iterator["Sandbox"]:
+def open_sandbox(database: Database) -> Iterator[Sandbox]:
     """Lead all engines with the database's URL into one transaction, which is rolled back."""
     with closing(database.engine.raw_connection()) as connection:
         if isinstance(connection.driver_connection, _NestedConnection):
@@ -34,7 +34,7 @@ def open_sandbox(database: Database) -> Iterator["Sandbox"]:
 
 
 @contextmanager
-def _leading_engines_into(sandbox: "Sandbox", url: sa.URL) -> Iterator[None]:
+def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     pool = sa.NullPool(partial(_NestedConnection, sandbox))
     connect = sa.Engine.raw_connection
     create_cursor = DefaultExecutionContext.create_cursor
@@ -187,7 +187,7 @@ class _SQLiteCursor(sqlite3.Cursor):
         super().__init__(session)
         self._nested = nested
 
-    def execute(self, sql: str, parameters: Any = (), /) -> "_SQLiteCursor":
+    def execute(self, sql: str, parameters: Any = (), /) -> _SQLiteCursor:
         if sql.startswith("BEGIN"):
             self._nested.begin()
             return self

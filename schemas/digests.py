@@ -61,7 +61,7 @@ def digests_of_int_and_float_spellings(type: str, content: Mapping[str, Any]) ->
     try:
         with_integers = _cast_whole_numbers_to_int_or_float(content, frozenset(), number_keys)
         yield command_digest(type, with_integers)
-    except (RecursionError, Undecodable):
+    except RecursionError, Undecodable:
         return  # content that is nested so deeply is compared only as it was written
 
     characters_to_hash = len(_encode_canonical_json(with_integers)) * 2 ** len(number_keys)

@@ -3,7 +3,7 @@
 import dataclasses
 import enum
 import typing
-from typing import Any, Generic, TypeVar, get_args, get_origin
+from typing import Any, get_args, get_origin
 
 from marshmallow import EXCLUDE, ValidationError, missing
 
@@ -40,8 +40,6 @@ from schemas.fields.parts import (
 from schemas.fields.scalar_types import SCALAR_TYPE_NAMES, SCALAR_TYPES
 from schemas.json_body import parse_foreign_json_array, parse_foreign_json_body
 
-EventT = TypeVar("EventT")
-
 _SUPPORTED_TYPES_HINT = (
     f"use {SCALAR_TYPE_NAMES}, JsonValue, an Enum, a Literal, a dataclass, tuple[X, ...], list[X],"
     " set[X], frozenset[X], dict[str, X] or X | None, or omit a field that you do not need"
@@ -50,7 +48,7 @@ _SUPPORTED_TYPES_HINT = (
 _EnclosingClasses = tuple[type[Any], ...]
 
 
-class ForeignEventReader(Generic[EventT]):
+class ForeignEventReader[EventT]:
     """Creates instances of one dataclass from the bodies of foreign events.
 
     Unknown fields are ignored at every depth, and decimals are read exactly from JSON numbers.

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable
 from json import JSONDecodeError
 from types import NoneType
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 from uuid import UUID
 
 import orjson
@@ -23,8 +23,6 @@ _JSON_TYPE_NAMES = {
     bool: "boolean",
     NoneType: "null",
 }
-
-_Container = TypeVar("_Container")
 
 
 def to_compact_json(content: dict[str, Any]) -> str:
@@ -83,7 +81,9 @@ def parse_json_field(name: str, text: str) -> Any:
     raise Undecodable("invalid", f"{name}: {problem}", {name: [problem]})
 
 
-def _parse_json(body: bytes, decode: Callable[[str], Any], wanted: type[_Container]) -> _Container:
+def _parse_json[ContainerT](
+    body: bytes, decode: Callable[[str], Any], wanted: type[ContainerT]
+) -> ContainerT:
     body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell add a byte order mark
     if not body:
         raise _malformed_body_error("is not JSON: it is empty")

@@ -132,7 +132,7 @@ def main() -> int:
     return 0
 
 
-def _play(stage: Stage, say: "_Clock") -> None:
+def _play(stage: Stage, say: _Clock) -> None:
     first = stage.up()
     say("built, started, healthy")
     if stage.up() != first:

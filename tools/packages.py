@@ -6,13 +6,11 @@ import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TypeVar
 
 from persistence.engine.process_locks import FileLock
 from worker.tooling.dev.private_rabbitmq import find_rabbitmq_scripts
 from worker.tooling.dev.processes import ServerFailed
 
-T = TypeVar("T")
 Say = Callable[[str], object]
 _POLICY = Path("/usr/sbin/policy-rc.d")
 
@@ -27,7 +25,7 @@ def cache() -> Path:
     return Path(base) / "ddd-component"
 
 
-def found_or_installed(
+def found_or_installed[T](
     find: Callable[[], T | None],
     package: str,
     program: str,

@@ -57,7 +57,7 @@ class RabbitMQNode(IsolatedRabbitMQNode):
         folder: Path,
         port: int | None = None,
         config: str = "",
-        peer: "RabbitMQNode | None" = None,
+        peer: RabbitMQNode | None = None,
         plugins: Sequence[str] = (),
         advanced: Mapping[str, int] | None = None,
     ) -> None:

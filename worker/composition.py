@@ -139,7 +139,7 @@ def _try_factories(component: Component) -> None:
                 )
         with component.open_batch() as batch:
             component.handlers(batch)
-    except (errors.AmbiguousDatabaseError, errors.SchemaUnavailable):
+    except errors.AmbiguousDatabaseError, errors.SchemaUnavailable:
         raise  # Waiting does not bring a missing table or privilege.
     except (errors.TransactionConflict, errors.DatabaseUnavailable) as error:
         log.warning("a factory cannot use the database now", error=str(error))

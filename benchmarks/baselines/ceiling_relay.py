@@ -29,7 +29,7 @@ def main() -> None:
             publisher.pump.step()
 
 
-def relay(database: psycopg.Connection[Any], publisher: "Publisher") -> int:
+def relay(database: psycopg.Connection[Any], publisher: Publisher) -> int:
     """Publish the oldest rows, delete them when all are confirmed, and return their number."""
     rows = database.execute(
         "SELECT id, type, body, message_id, correlation_id, timestamp, headers::text"

@@ -60,7 +60,7 @@ class HandlerCase(NamedTuple):
     rejections: Rejections = Rejections.NONE
 
     @property
-    def for_peer(self) -> "HandlerCase":
+    def for_peer(self) -> HandlerCase:
         """The same work for dramatiq, which has only one way to add or write a row."""
         return self._replace(handler=_HANDLERS_OF_PEER.get(self.handler, self.handler))
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from functools import partial
 from itertools import takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 from domain import Command
 from worker.testing import Causes, World
@@ -29,8 +29,6 @@ from .component import (
     SendWelcome,
     Subscribe,
 )
-
-T = TypeVar("T")
 
 CANCEL = Cancel(customer_id="ann")
 CHANGE_PLAN = ChangePlan(customer_id="ann", cents=1500)
@@ -105,5 +103,5 @@ def _price_by_period(commands: Iterable[Command]) -> dict[int, int]:
     return prices
 
 
-def _only(kind: type[T], messages: Iterable[object]) -> list[T]:
+def _only[T](kind: type[T], messages: Iterable[object]) -> list[T]:
     return [each for each in messages if isinstance(each, kind)]

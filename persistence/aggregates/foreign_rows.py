@@ -29,7 +29,7 @@ def is_same_value(old: Any, new: Any) -> bool:
     if isinstance(old, dict):
         return is_same_value(list(old.items()), list(new.items()))
     if isinstance(old, list | tuple):
-        return len(old) == len(new) and all(map(is_same_value, old, new))
+        return len(old) == len(new) and all(map(is_same_value, old, new, strict=True))
     if is_dataclass(old):
         names = [field.name for field in fields(old)]
         return all(is_same_value(getattr(old, name), getattr(new, name)) for name in names)

@@ -131,7 +131,7 @@ class IdentityMap(ABC, Generic[D]):
     _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
     _saved_events: list[SavedEvent]  # of the current command, also those of other types
     # The maps that `begin_command` must reset, as the keys. Each adds itself when it is used.
-    _active_maps: dict["IdentityMap[Any]", None]
+    _active_maps: dict[IdentityMap[Any], None]
     _is_schema_newer: Callable[[], bool]  # It asks the database.
 
     def __post_init__(self) -> None:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper, Session, aliased
@@ -14,8 +14,6 @@ from domain.plain_errors import plain_error
 from persistence.aggregates.converted_fields import as_declared
 from persistence.engine.errors import is_ctrl_c, is_database_failure, underlying_error
 from persistence.engine.queries import ColumnInListCondition
-
-T = TypeVar("T")
 
 
 def as_load_error(error: BaseException) -> BaseException:
@@ -61,7 +59,7 @@ class AggregateLoadError(Exception):
         self.__cause__ = failure.error
 
 
-class LoadedAggregates(NamedTuple, Generic[T]):
+class LoadedAggregates[T](NamedTuple):
     """The aggregates that were loaded, and the failures of the others, by id."""
 
     values: dict[AggregateId, T]
@@ -69,7 +67,7 @@ class LoadedAggregates(NamedTuple, Generic[T]):
 
 
 @dataclass(frozen=True)
-class AggregateLoader(Generic[T]):
+class AggregateLoader[T]:
     """Loads many aggregates at once, and isolates those that cannot be loaded.
 
     Attributes:
@@ -135,7 +133,7 @@ class _SingleFieldQuery(NamedTuple):
     table: str
     field: str
     root_field: str
-    query: sa.Select[Any]
+    query: sa.Select[Any, Any]
 
 
 def _find_rows_with_unreadable_field(
@@ -168,7 +166,7 @@ def _single_field_queries_for_dto(dto_mapper: Mapper[Any]) -> list[_SingleFieldQ
 def _single_field_queries_for_entity(
     mapper: Mapper[Any],
     entity: Any,
-    query: sa.Select[Any],
+    query: sa.Select[Any, Any],
     root_field: str | None,
     visited: set[Mapper[Any]],
 ) -> Iterator[_SingleFieldQuery]:

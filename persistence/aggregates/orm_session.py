@@ -58,7 +58,7 @@ def _discarding(method: Callable[..., None]) -> Any:
     """Override a method that can drop the unwritten changes of earlier commands."""
 
     @wraps(method)
-    def call(session: "UnitOfWorkSession", *arguments: Any, **options: Any) -> None:
+    def call(session: UnitOfWorkSession, *arguments: Any, **options: Any) -> None:
         session.use.uses_objects = True
         method(session, *arguments, **options)
 

@@ -60,7 +60,7 @@ def has_id_in_field_or_header(aggregate_id: int | str, message: StoredCommand) -
         return True
     try:
         content = json.loads(message.body)
-    except (ValueError, RecursionError):  # A body that is no JSON has no fields.
+    except ValueError, RecursionError:  # A body that is no JSON has no fields.
         return False
     values = content.values() if isinstance(content, dict) else ()
     return any(type(value) in (int, str) and str(value) == str(aggregate_id) for value in values)

@@ -85,7 +85,7 @@ class Segment:
         transaction: Transaction,
         component: str,
         alive: Callable[[], None],
-        previous: "Segment | None" = None,
+        previous: Segment | None = None,
     ) -> None:
         self._transaction = transaction
         self._component_name = component
@@ -430,7 +430,7 @@ class Segment:
                 if problem:
                     raise error_class(problem)
 
-    def hand_over(self, refuse_use: Callable[[], None], kind: type["Segment"]) -> "Segment":
+    def hand_over(self, refuse_use: Callable[[], None], kind: type[Segment]) -> Segment:
         """Close this written segment, and return the next one of its transaction."""
         if self._session:
             self._earlier_objects += self._session.identity_map.all_states()

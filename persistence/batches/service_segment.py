@@ -104,7 +104,7 @@ class ServiceSegment(Segment):
                 " first, or run the statement inside `with session.begin_nested():`."
             )
 
-    def _undo(self, error: Exception, watcher: "_Watcher") -> None:
+    def _undo(self, error: Exception, watcher: _Watcher) -> None:
         """Roll back to the command's savepoint, and raise if the database was the cause."""
         if self._transaction.connection.invalidated:
             raise watcher.cause_of_lost_connection(error) from None

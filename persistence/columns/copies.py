@@ -44,7 +44,7 @@ def copy_value_object(value: Any) -> Any:
     """Do as `deepcopy` does, but several times as fast if the value is a tree of dataclasses."""
     try:
         return _copy_tree(value)
-    except (_NotPlain, AttributeError, RecursionError):
+    except _NotPlain, AttributeError, RecursionError:
         return deepcopy(value)
 
 
@@ -52,7 +52,7 @@ def unshared(value: Any) -> Any:
     """Copy the mutable parts of a value. A part in which nothing can change keeps its identity."""
     try:
         return _copy_mutable_parts(value)
-    except (_NotPlain, AttributeError, RecursionError):
+    except _NotPlain, AttributeError, RecursionError:
         return _copy_except_constants(value)
 
 
@@ -131,7 +131,7 @@ def _copy_mutable_parts(value: Any) -> Any:
         return kind(map(_copy_mutable_parts, value))
     if kind is tuple or kind is frozenset:
         items = list(map(_copy_mutable_parts, value))
-        return value if all(map(is_, items, value)) else kind(items)
+        return value if all(map(is_, items, value, strict=True)) else kind(items)
     if kind is dict:
         return {key: _copy_mutable_parts(item) for key, item in value.items()}
     names = _fields_of_plain_dataclass(kind)

@@ -219,7 +219,7 @@ def check_database_url(url: str) -> None:
         reject_unescaped_at_sign(url)
     try:
         parsed = parse_database_url(url)
-    except (sa.exc.ArgumentError, ValueError):
+    except sa.exc.ArgumentError, ValueError:
         parsed = None
     if parsed is None or parsed.drivername not in _SUPPORTED_DATABASE_DRIVERS:
         message = "Must be sqlite:///file or postgresql+psycopg://user:password@host/name."
@@ -242,7 +242,7 @@ def check_database_url(url: str) -> None:
         )
     try:
         parsed.get_dialect()().create_connect_args(parsed)
-    except (sa.exc.ArgumentError, ValueError):  # Their messages may contain the password.
+    except sa.exc.ArgumentError, ValueError:  # Their messages may contain the password.
         raise ValueError("A parameter behind its ? cannot be used.") from None
     if parsed.get_backend_name() == "postgresql":
         check_database_url_hosts(parsed)
@@ -259,7 +259,7 @@ class ReloadableUrl(str):
     reload: Callable[[], str]
 
     @classmethod
-    def from_loader(cls, reload: Callable[[], str]) -> "ReloadableUrl":
+    def from_loader(cls, reload: Callable[[], str]) -> ReloadableUrl:
         """Create a URL by calling `reload`, and keep that function for later calls."""
         url = cls(reload())
         url.reload = reload

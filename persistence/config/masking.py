@@ -169,7 +169,7 @@ def register_url_passwords_for_masking(url: str) -> None:
         register_secret_for_masking(unquote(password))
 
 
-def url_for_display(url: "URL") -> str:
+def url_for_display(url: URL) -> str:
     """Format a database URL for display, with masked passwords and unescaped hosts."""
     address = url.set(query={}).render_as_string(hide_password=True)
     parameters = {

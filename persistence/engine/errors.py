@@ -281,7 +281,7 @@ def translate_write_errors() -> Iterator[None]:
     with translate_driver_errors():
         try:
             yield
-        except (PersistenceError, exc.SQLAlchemyError, OSError):
+        except PersistenceError, exc.SQLAlchemyError, OSError:
             raise  # OSError: no connection could be opened
         except BaseException as error:  # A project's own column type can raise anything.
             if is_ctrl_c(error):

@@ -7,7 +7,7 @@ for the oldest row would read all of them, unless it starts at a mark.
 from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any, TypeVar
 
 import sqlalchemy as sa
 
@@ -26,11 +26,10 @@ SELECT_OPEN_WRITERS = sa.text(
     " AND mode = 'RowExclusiveLock'"
 )
 
-Value = TypeVar("Value")
 Result = TypeVar("Result")
 
 
-class ScanStart(Generic[Value]):
+class ScanStart[Value]:
     """The id or time (`value`) at which a query for a table's oldest rows starts to scan."""
 
     def __init__(self, lowest: Value) -> None:

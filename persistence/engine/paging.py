@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Iterator, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 import sqlalchemy as sa
 
@@ -13,12 +13,10 @@ MAX_ROWS_PER_BATCH = 200  # rows that are read together with their bodies
 BATCH_BYTES = 16 * 2**20  # total size of the bodies in a batch, unless a single body is larger
 IDS_PER_PAGE = 5000  # rows per query if only ids and other small columns are read
 
-RowId = TypeVar("RowId")
-
 
 def read_query_in_pages(
     database: Database,
-    query: sa.Select[Any],
+    query: sa.Select[*tuple[Any, ...]],
     page_size: int,
     *key_columns: sa.Column[Any] | sa.Label[Any],
     descending: bool = False,
@@ -37,7 +35,7 @@ def read_query_in_pages(
         rows = database.read(page_query.where(is_on_later_page))
 
 
-def batch_ids_by_body_size(
+def batch_ids_by_body_size[RowId](
     database: Database,
     ids: Sequence[RowId],
     id_column: sa.Column[Any],

@@ -176,7 +176,7 @@ class SynchronousStandbys:
     names: tuple[str, ...] = ()
 
     @classmethod
-    def parse(cls, setting: str) -> "SynchronousStandbys":
+    def parse(cls, setting: str) -> SynchronousStandbys:
         """Parse `synchronous_standby_names`: `a, b`, `2 (a, b)`, `FIRST 2 (…)` or `ANY 2 (…)`."""
         with_count = _STANDBY_COUNT_AND_NAMES_PATTERN.fullmatch(setting)
         listed = with_count[2] if with_count else setting

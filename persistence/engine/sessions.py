@@ -9,7 +9,7 @@ import json
 import os
 import re
 import sqlite3
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from math import inf
 from pathlib import Path
@@ -112,7 +112,7 @@ def timeout_startup_options(deadline: float | None) -> str:
 
 
 def _check_encoding_and_set_up_session(
-    session: "PostgresConnection", lock_timeout: float | None, keeps_time_zone: bool
+    session: PostgresConnection, lock_timeout: float | None, keeps_time_zone: bool
 ) -> None:
     """Check that the database uses UTF-8, and apply the required PostgreSQL session settings."""
     encoding = session.info.parameter_status("server_encoding")
@@ -455,9 +455,8 @@ def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
     _close_inherited_sqlite_connections()
     _create_private_file(Path(os.path.realpath(url.database or "")))
     (path, *_), options = url.get_dialect()().create_connect_args(url)
-    connection = SQLiteConnection(
-        path, **{**options, "isolation_level": None, "timeout": (deadline or 15) / 3}
-    )
+    options.update(isolation_level=None, timeout=(deadline or 15) / 3)
+    connection = SQLiteConnection(path, **options)
     with ExitStack() as close_on_error:
         close_on_error.callback(connection.close)
         connection.process_id = os.getpid()

@@ -27,7 +27,7 @@ class UtcLoader(Loader):
         text = str(data, "ascii")
         try:
             return _parse(text)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             raise psycopg.DataError(f"Python has no datetime for {text!r}") from None
 
 

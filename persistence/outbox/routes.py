@@ -35,7 +35,7 @@ class Route(NamedTuple):
     returned_since: datetime | None = None
     returned_until: datetime | None = None
 
-    def with_returned(self, count: int, since: datetime, until: datetime) -> "Route":
+    def with_returned(self, count: int, since: datetime, until: datetime) -> Route:
         """Return the route after further events were returned, which were committed in a period."""
         return self._replace(
             returned=self.returned + count,

@@ -145,7 +145,7 @@ class SubscriptionReport:
         }
 
     @classmethod
-    def from_json(cls, stored: dict[str, Any]) -> "SubscriptionReport":
+    def from_json(cls, stored: dict[str, Any]) -> SubscriptionReport:
         """Read the column `subscriptions`, ignoring keys that a later release has added."""
         refused = stored["refused_bindings"]
         return cls(

@@ -30,14 +30,14 @@ class NumberFormat:
     highest: int
 
     @classmethod
-    def of_decimal(cls, digits: int, places: int) -> "NumberFormat":
+    def of_decimal(cls, digits: int, places: int) -> NumberFormat:
         return cls(places, -(10**digits - 1), 10**digits - 1)
 
     @classmethod
-    def of_integer(cls, bits: int) -> "NumberFormat":
+    def of_integer(cls, bits: int) -> NumberFormat:
         return cls(0, -(2 ** (bits - 1)), 2 ** (bits - 1) - 1)
 
-    def includes(self, other: "NumberFormat") -> bool:
+    def includes(self, other: NumberFormat) -> bool:
         """Tell whether this number format's range and decimal places cover those of another."""
         if other.places > self.places:
             return False

@@ -533,7 +533,7 @@ def _parse(body: str | bytes) -> Any:
             return None
     try:
         return json.loads(body, object_pairs_hook=_Members, parse_int=str, parse_float=str)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -190,7 +190,9 @@ class RedactableData(PersonalData):
         return changed_columns(stored, redacted)
 
 
-def read_by_ids(database: Database, query: sa.Select[Any], ids: Collection[Any]) -> Iterator[Rows]:
+def read_by_ids(
+    database: Database, query: sa.Select[*tuple[Any, ...]], ids: Collection[Any]
+) -> Iterator[Rows]:
     """Yield the rows of a query with the list parameter `ids`, for any number of ids."""
     ordered = sorted(ids)
     for start in range(0, len(ordered), IDS_PER_LOOK_UP):

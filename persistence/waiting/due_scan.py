@@ -62,7 +62,7 @@ class DueScan:
         position: The last query has found no row before it.
     """
 
-    def __init__(self, snapshot: "SnapshotWatch") -> None:
+    def __init__(self, snapshot: SnapshotWatch) -> None:
         self.position = BEGINNING
         self._snapshot = snapshot
         self._looked_back_at = dict.fromkeys(LOOK_BACKS_UNDER_SNAPSHOT, EARLIEST_TIME)

@@ -213,7 +213,7 @@ class RetryHeaders:
     def default_paths(self) -> set[str]:
         try:
             return set(json.loads(self._headers.get(_DEFAULTS, "[]")))
-        except (ValueError, TypeError):  # It was cut off or edited, so no field may be ignored.
+        except ValueError, TypeError:  # It was cut off or edited, so no field may be ignored.
             return set()
 
     @property

@@ -139,7 +139,7 @@ class CommandAttempt(NamedTuple):
         """The number of attempts that count towards `MAX_ATTEMPTS`, including this one."""
         return self.number - self.first + 1
 
-    def next_attempt(self) -> "CommandAttempt":
+    def next_attempt(self) -> CommandAttempt:
         return self._replace(number=self.number + 1)
 
 

@@ -1,11 +1,9 @@
 """The base class of all message schema fields, including a project's custom ones."""
 
 from abc import ABC, abstractmethod
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from marshmallow import ValidationError, fields, missing
-
-T = TypeVar("T")
 
 _LIMITS = ("min", "max", "min_length", "max_length", "min_items", "max_items", "digits", "places")
 
@@ -33,7 +31,7 @@ def said(description: str, example: Any = None) -> dict[str, Any]:
     return metadata
 
 
-class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic from version 4 on
+class Field[T](fields.Field, ABC):  # type: ignore[type-arg]  # generic from version 4 on
     """The base class of fields, which convert between a Python value and its JSON form.
 
     For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must

@@ -102,7 +102,7 @@ class FastSchema(Schema):
                     if self._has_renamed_fields:
                         return {self._name_by_key[key]: value for key, value in loaded.items()}
                     return loaded
-            except (KeyError, ValidationError):
+            except KeyError, ValidationError:
                 pass  # fall back to `load`, which reports the errors of all fields
         result: dict[str, Any] = self.load(content)
         return result

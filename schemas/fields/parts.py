@@ -7,7 +7,7 @@ import decimal
 import enum
 import typing
 from copy import copy
-from typing import Any, ClassVar, TypeVar, get_args, get_origin
+from typing import Any, ClassVar, get_args, get_origin
 from uuid import UUID
 
 from marshmallow import fields, missing
@@ -29,8 +29,6 @@ from schemas.fields.containers import List, Mapping, Set
 from schemas.fields.fast_schema import FastSchema
 from schemas.fields.scalar_types import SCALAR_TYPE_NAMES, SCALAR_TYPES
 from schemas.fields.text import Enum, Literal
-
-S = TypeVar("S", bound="FastSchema")
 
 
 class PartSchema(FastSchema):
@@ -112,7 +110,9 @@ _EXAMPLE_ANNOTATION_BY_CONTAINER: dict[type[Any], str] = {
 }
 
 
-def make_schema_class(base: type[S], named_after: type[Any], /, **attributes: Any) -> type[S]:
+def make_schema_class[S: "FastSchema"](
+    base: type[S], named_after: type[Any], /, **attributes: Any
+) -> type[S]:
     """Create a subclass of a schema at run time.
 
     Args:
@@ -124,7 +124,7 @@ def make_schema_class(base: type[S], named_after: type[Any], /, **attributes: An
     return type(named_after.__name__, (base,), attributes)
 
 
-def add_schema_fields_from_dataclass(
+def add_schema_fields_from_dataclass[S: "FastSchema"](
     schema: type[S], dataclass: type[Any], default_json_names: dict[str, str] | None = None
 ) -> type[S]:
     """Extend a schema with a derived field for each field of the dataclass that it lacks.

@@ -6,7 +6,7 @@ from contextlib import ExitStack, closing, contextmanager
 from enum import Enum
 from itertools import cycle
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from rich.table import Table
 
@@ -21,7 +21,6 @@ MAX_IDS_SHOWN = 3
 POLL_INTERVAL_SECONDS = 0.02
 TIMEOUT_SECONDS = 120
 
-HarmT = TypeVar("HarmT", bound=Enum)
 
 _CREATE_TABLE = """
     CREATE TABLE orders (id bigint PRIMARY KEY, state text NOT NULL, version integer NOT NULL)
@@ -148,7 +147,9 @@ def wait_while_running(
         raise
 
 
-def harm_table(kinds: Iterable[HarmT], found: Mapping[HarmT, Sequence[object]]) -> Table:
+def harm_table[HarmT: Enum](
+    kinds: Iterable[HarmT], found: Mapping[HarmT, Sequence[object]]
+) -> Table:
     """Return a table with the count and the first ids for each kind of harm."""
     table = Table("harm", "count", "first ids")
     for harm in kinds:

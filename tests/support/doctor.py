@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.request import Request, urlopen
 from uuid import uuid4
 
@@ -28,7 +28,6 @@ _SOON = {  # milliseconds
     "quorum_tick_interval": 200,  # until the API tells of a queue
     "dead_letter_worker_publisher_confirm_timeout": 200,  # until a full queue is tried again
 }
-_Finding = TypeVar("_Finding", CheckFinding, dict[str, Any])
 
 
 def codes_in(path: Path) -> set[str]:
@@ -122,7 +121,9 @@ def declare_by_hand(who: Settings, **options: Any) -> None:
         getattr(connection.channel(), f"{kind}_declare")(durable=True, **options)
 
 
-def with_code(findings: Iterable[_Finding], code: str, *facts: str) -> list[_Finding]:
+def with_code[FindingT: (CheckFinding, dict[str, Any])](
+    findings: Iterable[FindingT], code: str, *facts: str
+) -> list[FindingT]:
     """Return the findings, or their JSON objects, that have this code and state all these facts."""
     assert code in CODES, f"The doctor has no code {code!r}."
     selected = []

@@ -25,7 +25,7 @@ SIGN = ProcessStatusReport(
 def alive(pid: int) -> bool:
     try:
         return state(pid) != "Z"
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
 
 

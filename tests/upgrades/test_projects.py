@@ -93,8 +93,8 @@ def test_a_project_takes_a_later_component_and_goes_back_without_loss(
         consumers.append(process)
 
     try:
-        for command in ("migrate", "declare"):
-            system.call(command, root=shop.folder, **before)
+        for word in ("migrate", "declare"):
+            system.call(word, root=shop.folder, **before)
         subscriber = system.subscriber()
         start(before, "relay", "consume")
         send()

@@ -41,7 +41,7 @@ class Broker(AbstractContextManager["Broker"]):
         name: str,
         heartbeat: int,
         *,
-        primary: "Broker | None" = None,
+        primary: Broker | None = None,
         while_waiting: Callable[[], None] = lambda: None,
     ) -> None:
         """Open a connection to RabbitMQ, with its own I/O loop or sharing another connection's.

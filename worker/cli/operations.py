@@ -75,7 +75,7 @@ def _describe_operation_counts(operation: replays.Operation) -> str:
 
 
 @contextmanager
-def show_replay_or_snapshot_progress(*, has_tasks: bool = False) -> Iterator["ProgressPrinter"]:
+def show_replay_or_snapshot_progress(*, has_tasks: bool = False) -> Iterator[ProgressPrinter]:
     """Yield the progress printer of a replay or snapshot, and pass Ctrl-C to it."""
     with printing.progress_bar(printing.console) as update_bar:
         reporter = ProgressPrinter(update_bar, has_tasks=has_tasks)

@@ -138,7 +138,7 @@ class ConsoleRequest(Request):
     def _non_empty_field_values(self, name: str) -> list[str]:
         return [value for field_name, value in self.fields if field_name == name and value]
 
-    def parse_field_list(self, name: str, field_type: "click.ParamType[T]") -> list[T]:
+    def parse_field_list(self, name: str, field_type: click.ParamType[T]) -> list[T]:
         """Convert all values of a repeated request field with a click parameter type."""
         try:
             return [
@@ -148,11 +148,11 @@ class ConsoleRequest(Request):
         except click.UsageError as error:
             raise invalid_field_error(name, str(error)) from error
 
-    def parse_field(self, name: str, field_type: "click.ParamType[T]") -> T | None:
+    def parse_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
         """Convert a request field to a type: None if empty, `RequestError` if invalid."""
         return next(iter(self.parse_field_list(name, field_type)), None)
 
-    def parse_filter_field(self, name: str, field_type: "click.ParamType[T]") -> T | None:
+    def parse_filter_field(self, name: str, field_type: click.ParamType[T]) -> T | None:
         """Parse a field of a page's filter form.
 
         For an HTML page, an invalid value counts as None, and its error goes to `filter_errors`,

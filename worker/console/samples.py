@@ -63,7 +63,7 @@ class SampleHistory:
         self.samples: deque[MetricsSample] = deque(maxlen=POINTS_PER_PLOT)
         self.step_seconds = step_seconds
 
-    def append_mean_if_due(self, sample: MetricsSample, finer: "SampleHistory") -> None:
+    def append_mean_if_due(self, sample: MetricsSample, finer: SampleHistory) -> None:
         """Append a sample if a step has passed, with the mean rates of a finer history."""
         step = timedelta(seconds=self.step_seconds)
         if self.samples and sample.at - self.samples[-1].at < step:

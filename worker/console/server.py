@@ -91,7 +91,7 @@ class IdleLimitingHttpProtocol(H11Protocol, BufferedProtocol):
 
     # Both are shared by all connections.
     _read_buffer: ClassVar = bytearray(READ_BUFFER_BYTES)
-    _idle_timers: ClassVar[dict["IdleLimitingHttpProtocol", TimerHandle]] = {}  # Oldest first.
+    _idle_timers: ClassVar[dict[IdleLimitingHttpProtocol, TimerHandle]] = {}  # Oldest first.
 
     def connection_made(self, transport: BaseTransport) -> None:
         # uvicorn serves stream connections, so the transport can both read and write.

@@ -46,7 +46,7 @@ def format_state_value(value: object) -> str:
         return format_with_secrets_masked(value)
     try:
         text = json_text(with_iso_duration(value))
-    except (TypeError, ValueError):  # A key of a dictionary, such as a date, has no JSON form.
+    except TypeError, ValueError:  # A key of a dictionary, such as a date, has no JSON form.
         return format_with_secrets_masked(value)
     return format_with_secrets_masked(json.loads(text) if text.startswith('"') else text)
 
@@ -55,7 +55,7 @@ def tabulate(value: object) -> list[dict[str, Any]]:
     """Return the rows of a list of objects that have the same fields. Other values have none."""
     try:
         text = json_text(value)
-    except (TypeError, ValueError):  # `format_state_value` shows a value without a JSON form.
+    except TypeError, ValueError:  # `format_state_value` shows a value without a JSON form.
         return []
     # A secret is recognized by the name before it, which a table would put elsewhere.
     if mask_secrets(text) != text:

@@ -59,7 +59,7 @@ def _may_be_used(module: ModuleType, name: str, meant: str) -> bool:
     """
     try:
         tree = ast.parse(inspect.getsource(module))
-    except (OSError, TypeError):  # It has no source file.
+    except OSError, TypeError:  # It has no source file.
         return hasattr(module, meant)
     building = [node for node in ast.walk(tree) if _adds_entries(node, name)]
     return _count_reads(tree, name) > sum(_count_reads(node, name) for node in building)

@@ -99,7 +99,7 @@ class Reaction:
             try:
                 declared = signature(self.function)
                 bound = declared.bind(*arguments)
-            except (TypeError, ValueError):
+            except TypeError, ValueError:
                 continue
             return [declared.parameters[name] for name in bound.arguments]
         raise DefinitionError(

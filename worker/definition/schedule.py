@@ -158,7 +158,7 @@ def _load_zone(zone: object, subject: str) -> tzinfo:
         raise DefinitionError(problem)
     try:
         return ZoneInfo(zone)
-    except (ZoneInfoNotFoundError, ValueError, OSError):
+    except ZoneInfoNotFoundError, ValueError, OSError:
         raise DefinitionError(problem) from None
 
 

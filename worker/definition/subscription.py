@@ -192,7 +192,7 @@ class Subscription:
         queue: str,
         function: Callable[[_EventT], Command | None],
         id: _IdOf[_EventT] = None,
-    ) -> "Subscription":
+    ) -> Subscription:
         """Return an entry that reads a queue of another system.
 
         The active consumer reads it on a connection of its own, and needs only the permission to
@@ -322,7 +322,8 @@ class Subscription:
             Undecodable: The body is not a JSON object, or a field is missing or invalid.
         """
         if self.is_raw:
-            return RawMessage(**vars(envelope or Envelope()) | {"body": body})
+            attributes: dict[str, Any] = {**vars(envelope or Envelope()), "body": body}
+            return RawMessage(**attributes)
         return self._reader.read(body, envelope)
 
 

@@ -57,7 +57,7 @@ class TaskQueries:
         return self.create_query_handler(name)
 
 
-def _database_of(handler: "BaseTaskHandler[Any]") -> Database:
+def _database_of(handler: BaseTaskHandler[Any]) -> Database:
     queries = handler._create_query_handler
     if isinstance(queries, TaskQueries):
         return queries.database
@@ -67,7 +67,7 @@ def _database_of(handler: "BaseTaskHandler[Any]") -> Database:
     )
 
 
-def _owns_of(handler: "BaseTaskHandler[Any]") -> Owns:
+def _owns_of(handler: BaseTaskHandler[Any]) -> Owns:
     queries = handler._create_query_handler
     if isinstance(queries, TaskQueries):
         return queries.owns

@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, fields
 from decimal import Decimal
 from enum import Enum
-from typing import Any, Literal, TypeVar, get_args, get_origin
+from typing import Any, Literal, get_args, get_origin
 
 from domain.ids import AggregateId
 from domain.introspection.annotations import parse_annotation
@@ -30,7 +30,6 @@ from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 
-T = TypeVar("T")
 Filters = Sequence[tuple[str, str]]  # the name of each field, and the text of its value
 
 
@@ -172,7 +171,7 @@ def _matching_values(name: str, field: Field[Any], text: str) -> list[Any]:
         return [_read_value(name, field, parse_json_or_keep_text(text))]
 
 
-def _read_value(name: str, field: Field[T], value: object) -> T:
+def _read_value[T](name: str, field: Field[T], value: object) -> T:
     try:
         return field.from_wire(value)
     except Exception as error:  # The field's refusal, or any error of a project's enumeration.

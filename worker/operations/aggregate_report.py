@@ -174,7 +174,7 @@ def build_aggregate_report(
     is_service = isinstance(component.entry_with_name_or_view(aggregate.type), Service)
     try:
         view = None if is_service else read_view_fields(component, aggregate)
-    except (LockTimeout, StatementTimeout):  # The rest of the report may name the lock.
+    except LockTimeout, StatementTimeout:  # The rest of the report may name the lock.
         is_view_unreadable = True
 
     return AggregateReport(

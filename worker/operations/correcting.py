@@ -88,7 +88,7 @@ def is_editable(component: Component, letter: DeadLetterView) -> bool:
         return True
     try:
         rewrite_json(letter.body.decode())
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

@@ -144,7 +144,7 @@ def parse_json_or_keep_text(text: str | bytes) -> Any:
     """Parse JSON. Return invalid JSON as a string, so that a schema can report its own error."""
     try:
         return json.loads(text, parse_float=parse_json_float, parse_constant=str)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         if isinstance(text, str):
             return text
         return text.decode(errors="backslashreplace")

@@ -173,11 +173,11 @@ class _Period:
     names: frozenset[str]
     is_open: bool
 
-    def overlaps(self, other: "_Period") -> bool:
+    def overlaps(self, other: _Period) -> bool:
         began_in_time = self.began_at <= other.ended_at + _TOLERANCE
         return began_in_time and other.began_at <= self.ended_at + _TOLERANCE
 
-    def contains(self, other: "_Period") -> bool:
+    def contains(self, other: _Period) -> bool:
         began_within = other.began_at >= self.began_at - _TOLERANCE
         return began_within and other.ended_at <= self.ended_at + _TOLERANCE
 

@@ -183,7 +183,7 @@ class Replay:
         except _TasksCannotRunError as error:
             state = states.STOPPED
             reason = f"{error} The tasks that were sent wait for that; afterwards, replay the rest."
-        except (KeyboardInterrupt, StopRequested):
+        except KeyboardInterrupt, StopRequested:
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
         except PersistenceError as error:

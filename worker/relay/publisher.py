@@ -6,7 +6,7 @@ from logging import ERROR, WARNING
 from math import inf
 from random import uniform
 from time import monotonic
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol, TypeVar
 
 from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, Obstacle
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
@@ -155,7 +155,7 @@ def publication_policy(exchange: str) -> PublishingPolicy:
     return replace(policy, max_internal_errors=inf, refused_after=ANSWER_CONFIRM_SECONDS)
 
 
-class BatchPublisher(Generic[Item]):
+class BatchPublisher[Item: PublishableMessage]:
     """Publishes one kind of message to RabbitMQ in batches, and records the broker's confirms.
 
     No method waits for the broker, and the relay calls its publishers in turn. So a full queue or a

@@ -75,7 +75,7 @@ def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
     del properties["type"], properties["body"]  # A dead letter has columns for them.
     try:
         json.dumps(message.headers, allow_nan=False)
-    except (ValueError, RecursionError):  # JSON cannot express them, such as an infinite number.
+    except ValueError, RecursionError:  # JSON cannot express them, such as an infinite number.
         properties["headers"] = to_storable_text(message.headers)
     return properties
 

@@ -24,7 +24,7 @@ SOCKET_ACCEPT_RETRY_SECONDS = 0.1
 class HealthServer(ThreadingHTTPServer):
     """Serves health checks and metrics. Closes the oldest connections, so probes always get in."""
 
-    def __init__(self, health: "Health", host: str, port: int) -> None:
+    def __init__(self, health: Health, host: str, port: int) -> None:
         self.socket = open_listening_socket(host, port)
         BaseServer.__init__(self, self.socket.getsockname(), _HealthRequestHandler)
         self.health = health
@@ -122,7 +122,7 @@ def open_listening_socket(host: str, port: int) -> socket.socket:
     return socket.create_server(address, family=family, dualstack_ipv6=is_dual_stack)
 
 
-def start_health_server(health: "Health", host: str, port: int) -> HealthServer:
+def start_health_server(health: Health, host: str, port: int) -> HealthServer:
     """Start the health server in a daemon thread. Raises `OSError` if the port is in use."""
     server = HealthServer(health, host, port)
     Thread(target=server.serve_forever, name="health", daemon=True).start()

@@ -21,7 +21,7 @@ class Pause:
     a stop is requested, otherwise when the time to drain is over.
     """
 
-    def __init__(self, stop: "StopFlag", health: Health) -> None:
+    def __init__(self, stop: StopFlag, health: Health) -> None:
         self._stop = stop
         self._health = health
         self._poll_connection: Callable[[float], None] | None = None

@@ -39,7 +39,7 @@ def _version_of_git_checkout(folder: Path) -> str | None:
         base_version = pyproject["tool"]["setuptools_scm"]["fallback_version"]
         command = ("git", f"--git-dir={folder / '.git'}", "rev-parse", "HEAD")
         commit = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    except (OSError, subprocess.CalledProcessError, KeyError):
+    except OSError, subprocess.CalledProcessError, KeyError:
         return None
     return f"{base_version}+g{commit[:SHORT_COMMIT_HASH_LENGTH]}"
 

@@ -77,8 +77,8 @@ def _event_handler() -> logging.Handler:
 class Scopes(NamedTuple):
     """What a command has told Sentry, such as its user, its tags and its breadcrumbs."""
 
-    isolation: "Scope"
-    current: "Scope"
+    isolation: Scope
+    current: Scope
 
 
 class CommandScopes:
@@ -158,12 +158,12 @@ class _BeforeSend:
 
     of_project: _Processor | None
 
-    def __call__(self, event: "Event", hint: "Hint") -> "Event | None":
+    def __call__(self, event: Event, hint: Hint) -> Event | None:
         _remove_secrets(event)
         return self.of_project(event, hint) if self.of_project else event
 
 
-def _wrap_before_send(event: "Event", hint: "Hint") -> "Event":
+def _wrap_before_send(event: Event, hint: Hint) -> Event:
     # Sentry attaches the stack of a message after all processors. Only `before_send` sees it.
     options = _sdk().get_client().options
     if not isinstance(options["before_send"], _BeforeSend):
@@ -171,13 +171,13 @@ def _wrap_before_send(event: "Event", hint: "Hint") -> "Event":
     return event
 
 
-def _without_secrets_if_ours(event: "Event", hint: "Hint") -> "Event":
+def _without_secrets_if_ours(event: Event, hint: Hint) -> Event:
     if any(_package_of(frame) in _OUR_PACKAGES for frame in _frames(event)):
         _remove_secrets(event)
     return event
 
 
-def _remove_secrets(event: "Event") -> None:
+def _remove_secrets(event: Event) -> None:
     """Drop the variables of our frames and the drivers'. Mask the others, and exceptions' texts."""
     for frame in _frames(event):
         if _package_of(frame) in _PACKAGES_WITH_SECRETS:
@@ -189,13 +189,13 @@ def _remove_secrets(event: "Event") -> None:
             exception["value"] = map_json_strings(exception["value"], mask_secrets)
 
 
-def _frames(event: "Event") -> Iterator[dict[str, Any]]:
+def _frames(event: Event) -> Iterator[dict[str, Any]]:
     for owner in (*_values(event, "exception"), *_values(event, "threads")):
         stack = owner.get("stacktrace") or {}
         yield from stack.get("frames") or ()
 
 
-def _values(event: "Event", section_name: str) -> list[dict[str, Any]]:
+def _values(event: Event, section_name: str) -> list[dict[str, Any]]:
     """Return the exceptions or the threads of an event. Sentry's protocol has two forms of them."""
     section: Any = event.get(section_name) or []
     return section if isinstance(section, list) else section.get("values") or []

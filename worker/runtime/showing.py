@@ -104,7 +104,7 @@ def pretty_json(value: Any) -> str:
         return json_text(value, indent=2)
     try:
         return rewrite_json(value, indent=2)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return escape_multiline(value)
 
 

@@ -82,7 +82,7 @@ class ChildProcess:
         self._last_check_at = self._started_at
         self._last_seen_alive_at = inf  # The timeout does not apply while the child starts up.
 
-    def _kill_if_frozen(self, process: "subprocess.Popen[bytes]") -> None:
+    def _kill_if_frozen(self, process: subprocess.Popen[bytes]) -> None:
         now = monotonic()
         with suppress(BlockingIOError):
             os.read(self._liveness_read_fd, PIPE_CAPACITY_BYTES)
@@ -120,7 +120,7 @@ class ChildProcess:
             _kill_process_group(self._process)
 
 
-def _kill_process_group(child: "subprocess.Popen[bytes]") -> None:
+def _kill_process_group(child: subprocess.Popen[bytes]) -> None:
     """Kill the programs that a child has left: they would run beside the next attempt."""
     with suppress(ProcessLookupError, PermissionError):  # None is left that this user may kill.
         os.killpg(child.pid, signal.SIGKILL)

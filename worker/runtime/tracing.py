@@ -62,7 +62,7 @@ def _marking_command_span() -> Iterator[None]:
 class Tracing:
     """Creates OpenTelemetry spans for batches, and for single messages whose trace is sampled."""
 
-    def __init__(self, provider: "TracerProvider | None" = None) -> None:
+    def __init__(self, provider: TracerProvider | None = None) -> None:
         """Create the OpenTelemetry tracer of a process. Without a provider, tracing is disabled."""
         self.is_enabled = provider is not None
         self._provider = provider

@@ -82,7 +82,7 @@ class AttemptFailed:
     error: BaseException | None = field(default=None, compare=False, repr=False)
 
     @classmethod
-    def from_error(cls, error: Exception) -> "AttemptFailed":
+    def from_error(cls, error: Exception) -> AttemptFailed:
         reason = masked_error_class_and_message(error)
         frames = traceback_without_messages(error)
         return cls(type(error).__name__, reason, masked_traceback(error), frames, error=error)

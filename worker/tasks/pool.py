@@ -26,10 +26,10 @@ from worker.tasks.stacks import format_frames, traceback_of
 class Place(Protocol):
     """Runs one attempt after another. The main thread calls these methods."""
 
-    def give(self, attempt: "RunningAttempt") -> None:
+    def give(self, attempt: RunningAttempt) -> None:
         """Begin an attempt. The place must have reported that it is free."""
 
-    def overdue_at(self, attempt: "RunningAttempt") -> float:
+    def overdue_at(self, attempt: RunningAttempt) -> float:
         """Return the monotonic time at which an attempt that has not ended is overdue."""
 
     def frames(self) -> list[FrameType]:

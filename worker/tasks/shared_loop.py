@@ -36,7 +36,7 @@ class Job:
     """
 
     task: ClaimedTask
-    calls: set["ThreadCall[Any]"] = field(default_factory=set)
+    calls: set[ThreadCall[Any]] = field(default_factory=set)
     has_ended: bool = False
 
 

@@ -2,14 +2,13 @@
 
 import asyncio
 from collections.abc import Awaitable
-from typing import TypeVar
 
 from worker.runtime.exceptions import TaskTimeout
 
-T = TypeVar("T")
 
-
-async def await_in_time(awaitable: Awaitable[T], seconds: float, spent_seconds: float = 0.0) -> T:
+async def await_in_time[T](
+    awaitable: Awaitable[T], seconds: float, spent_seconds: float = 0.0
+) -> T:
     """Return a result, or cancel its coroutine after `seconds` in all and raise `TaskTimeout`."""
     async with asyncio.timeout(seconds - spent_seconds) as timeout:
         try:

@@ -14,7 +14,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from uuid import uuid4
 
 import pytest
@@ -54,7 +54,6 @@ if find_spec("pytest_bdd"):
 
 log = logging.getLogger(__name__)
 
-T = TypeVar("T")
 
 _BACKENDS = ("memory", "sqlite", "postgresql")
 
@@ -79,7 +78,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
-) -> Generator[None, Any, None]:
+) -> Generator[None, Any]:
     """Fail a run that SQLite cannot serve, unless another takes its place."""
     report = (yield).get_result()
     skip = call.excinfo.value if call.excinfo else None
@@ -132,7 +131,7 @@ def _is_ours(test: pytest.Function, name: str) -> bool:
     return False
 
 
-def _get_fixture(request: pytest.FixtureRequest, name: str, expected: type[T]) -> T:
+def _get_fixture[T](request: pytest.FixtureRequest, name: str, expected: type[T]) -> T:
     """Return the value of one of our fixtures, as the project has extended it."""
     if _is_ours(request.node, name):
         extended = request.getfixturevalue(name)

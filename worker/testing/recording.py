@@ -6,7 +6,7 @@ It must work without pytest.
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
-from typing import Any, Literal, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple
 
 from persistence.incoming.sending import Insertion, check_async_connection, check_connection
 from worker.amqp.sending_channel import Destination
@@ -14,8 +14,6 @@ from worker.client.requests import Request
 from worker.client.transport import SentCommand, Transport, recorders
 from worker.component import Component
 from worker.testing.summary import show_warning
-
-T = TypeVar("T")
 
 
 @contextmanager
@@ -122,7 +120,7 @@ class _Recording:
 
 
 @contextmanager
-def _listed(entries: list[T], entry: T) -> Iterator[None]:
+def _listed[T](entries: list[T], entry: T) -> Iterator[None]:
     entries.append(entry)
     try:
         yield

@@ -8,7 +8,7 @@ from worker import testing
 
 
 @pytest.fixture
-def sent_commands() -> "Iterator[list[testing.SentCommand]]":
+def sent_commands() -> Iterator[list[testing.SentCommand]]:
     """The commands that clients send during one test, as `record_commands` records them."""
     with testing.record_commands() as sent:
         yield sent

@@ -69,14 +69,14 @@ class _ExampleId:
         self._number = number
         self._key = f"_example_id_{number}"
 
-    def __get__(self, world: "World | None", owner: object = None) -> Any:
+    def __get__(self, world: World | None, owner: object = None) -> Any:
         if world is None:
             return None  # the default of the field
         if vars(world).get(self._key) is None:
             vars(world)[self._key] = self._create(world.facade.id_type)
         return vars(world)[self._key]
 
-    def __set__(self, world: "World", value: Any) -> None:
+    def __set__(self, world: World, value: Any) -> None:
         vars(world)[self._key] = value
 
     def _create(self, id_type: type[Any]) -> AggregateId:

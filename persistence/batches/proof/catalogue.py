@@ -317,7 +317,7 @@ def _parse(answer: str, names: list[Name]) -> dict[Name, set[Fact]]:
             label,
             operations,
             tuple(map(str.lower, columns)),
-            tuple(other or (None, "")),
+            tuple(other) if other else (None, ""),
             tuple(map(str.lower, other_columns)),
         )
         facts[names[position]].add(fact)

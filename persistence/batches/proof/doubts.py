@@ -9,7 +9,7 @@ class Doubt(NamedTuple):
     reason: str
     remedy: str
 
-    def about(self, *names: str) -> "Doubt":
+    def about(self, *names: str) -> Doubt:
         """Fill the names of tables or the like into the reason."""
         return Doubt(self.reason.format(*names), self.remedy)
 

@@ -50,7 +50,7 @@ class ColumnDefinition:
     nullable: bool
     default: str | None
 
-    def with_type(self, column_type: ColumnType) -> "ColumnDefinition":
+    def with_type(self, column_type: ColumnType) -> ColumnDefinition:
         compiler = op.get_bind().dialect.type_compiler_instance
         sql = compiler.process(column_type, type_expression=sa.Column("any", column_type))
         return replace(self, type=sql)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import wraps
-from typing import Any, ParamSpec
+from typing import Any
 
 import sqlalchemy as sa
 from alembic import op
@@ -19,10 +19,7 @@ PAGE_ROWS = 1000
 PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
 
 
-P = ParamSpec("P")
-
-
-def step(function: Callable[P, None]) -> Callable[P, None]:
+def step[**P](function: Callable[P, None]) -> Callable[P, None]:
     """Mark a function as a step, which needs the database and changes no constraint or index."""
 
     @wraps(function)

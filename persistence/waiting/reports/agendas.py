@@ -54,18 +54,18 @@ class Part(NamedTuple):
     limit: sa.ColumnElement[int] | int | None = None
     order: sa.ColumnElement[Any] | None = None
 
-    def where(self, *conditions: Condition) -> "Part":
+    def where(self, *conditions: Condition) -> Part:
         """Keep the rows that meet these conditions too. The part is still read by its own index."""
         if not conditions:
             return self
         # No planner looks into `IS TRUE`, so it cannot choose another index for these.
         return self._replace(condition=self.condition & sa.and_(*conditions).is_(sa.true()))
 
-    def capped(self) -> "Part":
+    def capped(self) -> Part:
         """Keep as many of its rows as a count of the backlog may read."""
         return self._replace(limit=queries.MAX_COUNTED_ROWS)
 
-    def earliest(self, row_count: int) -> "Part":
+    def earliest(self, row_count: int) -> Part:
         """Keep so many of its rows, by their due time."""
         limit = sa.select(sa.literal(row_count)).scalar_subquery()  # hidden from the planner
         return self._replace(limit=limit, order=self.time)

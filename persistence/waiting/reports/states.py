@@ -99,5 +99,5 @@ def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
     first_time = (attempt_times or "").partition(" ")[0]
     try:
         return min(recorded_at, datetime.fromisoformat(first_time))
-    except (ValueError, TypeError):  # No attempt has failed, or the header is not a time in UTC.
+    except ValueError, TypeError:  # No attempt has failed, or the header is not a time in UTC.
         return recorded_at

@@ -126,7 +126,7 @@ def _clock(is_postgresql: bool) -> sa.ColumnElement[float]:
 
 
 @cache
-def _select_locked(is_postgresql: bool) -> sa.Select[Any]:
+def _select_locked(is_postgresql: bool) -> sa.Select[Any, float]:
     query = sa.select(task_rates.c.next_at, _clock(is_postgresql).label("now")).where(_IS_OWN_ROW)
     if is_postgresql:
         setting = "idle_in_transaction_session_timeout"

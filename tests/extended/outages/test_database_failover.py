@@ -4,9 +4,7 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from uuid import uuid4
 
-import psycopg
 import pytest
-from packaging.version import Version
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable

@@ -17,7 +17,7 @@ from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 # `parse_field` of a request, which raises, or `parse_filter_field`, which notes errors for a form.
 FieldParser = Callable[[str, "click.ParamType[Any]"], Any]
 
-FILTER_FIELD_TYPES: dict[str, "click.ParamType[Any]"] = {
+FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "kind": click.STRING,
     "type": click.STRING,
     "group": click.STRING,

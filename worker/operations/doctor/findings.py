@@ -90,7 +90,7 @@ class CheckFinding(NamedTuple):
             "facts": self.facts,
         }
 
-    def with_error(self, label: str, error: str | None) -> "CheckFinding":
+    def with_error(self, label: str, error: str | None) -> CheckFinding:
         """Return a copy whose description ends with an error, except when it is redacted.
 
         The error may contain text from message bodies. The description and the remedy must not.
@@ -100,7 +100,7 @@ class CheckFinding(NamedTuple):
         sentence = f"{self.sentence} {label}: {error_on_one_line(error)}."
         return self._replace(sentence=sentence, redacted_sentence=self.sentence)
 
-    def redacted(self) -> "CheckFinding":
+    def redacted(self) -> CheckFinding:
         """Return a copy of this check result whose description quotes no message bodies."""
         return self._replace(sentence=self.redacted_sentence or self.sentence)
 

@@ -216,7 +216,7 @@ def check_readiness_endpoints(settings: Settings) -> FindingIterator:
         connection = HTTPConnection(host, port, timeout=READINESS_TIMEOUT_SECONDS)
         try:
             problems = _fetch_readiness_problems(connection)
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             return
         if problems:
             sentence = f"The process at port {port} is not ready. Reason: {'; '.join(problems)}."

@@ -44,7 +44,7 @@ class LockPolicy(NamedTuple):
         """Whether a lock stops all commands, so that each batch queues for it."""
         return not self.waits_for_aggregates and self.timeout is None
 
-    def waiting_for(self, row: BusyRow) -> "LockPolicy":
+    def waiting_for(self, row: BusyRow) -> LockPolicy:
         """Return the policy for the commands of a busy row."""
         return self._replace(
             waits_for_aggregates=False, timeout=FURTHER_LOCK_WAIT_SECONDS, busy_row=row

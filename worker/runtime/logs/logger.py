@@ -173,7 +173,7 @@ def _mask_rendered(line: str) -> str:
     """Mask the secrets in a line. In JSON, mask each string by itself, so that it stays valid."""
     try:
         json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return mask_secrets(line)
     return _JSON_STRING_PATTERN.sub(_mask_json_string, line)
 

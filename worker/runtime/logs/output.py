@@ -27,7 +27,7 @@ STDOUT_FD = 1
 STDERR_FD = 2
 
 # Kept here, because a command handler may replace `sys.stdout` and `sys.stderr`.
-_background_writers: list["NonBlockingOutputWriter"] = []
+_background_writers: list[NonBlockingOutputWriter] = []
 
 
 class NonBlockingOutputWriter(io.FileIO):

@@ -124,7 +124,7 @@ def _fields_of(record: LogRecord) -> dict[str, Any]:
 def _json_value(value: object) -> object:
     try:
         json.dumps(value, allow_nan=False, default=str)
-    except (TypeError, ValueError):  # It has a key that is no text, a cycle, or a NaN.
+    except TypeError, ValueError:  # It has a key that is no text, a cycle, or a NaN.
         return repr(value)
     return value
 

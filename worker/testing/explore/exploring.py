@@ -63,7 +63,7 @@ class FullSearch:
             for visit in reversed(visits):
                 visit.close()
 
-    def _visit(self, position: Position) -> Generator[Position, None, None]:
+    def _visit(self, position: Position) -> Generator[Position]:
         """Take each possible step, yield the position after it, and undo it."""
         __tracebackhide__ = True
         try:

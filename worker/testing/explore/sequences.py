@@ -77,7 +77,7 @@ def require_count(name: str, value: int) -> int:
 @contextmanager
 def open_runner(
     world: Scenario, check: Callable[[], object], results: TaskResults, within: timedelta | None
-) -> Iterator["Runner"]:
+) -> Iterator[Runner]:
     """Provide a runner, and undo all that it does. The arguments are those of `World.explore`."""
     if not isinstance(within, timedelta | None):
         raise TypeError(f"`within` must be a timedelta, not {type(within).__name__}.")

@@ -86,7 +86,7 @@ def read_released_contracts(paths: Iterable[Path]) -> dict[str, JsonObject]:
             data = path.read_bytes()
             released[path.name] = json.loads(data.decode(json.detect_encoding(data)))
             is_asyncapi_3 = released[path.name]["asyncapi"].startswith("3.")
-        except (OSError, ValueError, LookupError, TypeError, AttributeError):
+        except OSError, ValueError, LookupError, TypeError, AttributeError:
             is_asyncapi_3 = False
         if not is_asyncapi_3:
             raise InvalidInput(

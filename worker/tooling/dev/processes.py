@@ -85,7 +85,7 @@ class ServerProcess(subprocess.Popen[bytes]):
 
 def start_cleanup_on_exit(
     command: Sequence[str], environment: Mapping[str, str] | None = None
-) -> "subprocess.Popen[bytes]":
+) -> subprocess.Popen[bytes]:
     """Start a helper process that runs a command when this process exits, even by SIGKILL.
 
     Returns:
@@ -102,7 +102,7 @@ def start_cleanup_on_exit(
     )
 
 
-def cancel_cleanup_on_exit(guard: "subprocess.Popen[bytes]") -> None:
+def cancel_cleanup_on_exit(guard: subprocess.Popen[bytes]) -> None:
     """Kill a helper process of `start_cleanup_on_exit`, so that it does not run its command."""
     with guard:  # leaving the block closes the pipe and waits for the process
         guard.kill()

@@ -54,7 +54,7 @@ def is_docker_compose_available() -> bool:
         run_program(
             ["docker", "compose", "version"], os.environ, timeout=DOCKER_PROBE_TIMEOUT_SECONDS
         )
-    except (ServerFailed, subprocess.TimeoutExpired, FileNotFoundError):
+    except ServerFailed, subprocess.TimeoutExpired, FileNotFoundError:
         return False
     return True
 

@@ -38,7 +38,7 @@ class AggregateList:
             self.entries_by_name[domain_module[1] if domain_module else entry] = entry
 
     @classmethod
-    def read_from_project(cls) -> "AggregateList":
+    def read_from_project(cls) -> AggregateList:
         """Parse the file that defines `AGGREGATES` in the current project."""
         file = project.project_root_folder() / aggregates_module_path()
         source = read_python_source_file(file)

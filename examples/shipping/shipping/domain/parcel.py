@@ -56,7 +56,7 @@ class Parcel(AggregateRoot[ParcelDTO]):
         order_id: int
 
     @classmethod
-    def pack(cls, parcel_id: ParcelID, items: tuple[Item, ...]) -> tuple["Parcel", Packed]:
+    def pack(cls, parcel_id: ParcelID, items: tuple[Item, ...]) -> tuple[Parcel, Packed]:
         return cls(ParcelDTO(parcel_id, items)), cls.Packed()
 
     def dispatch(self) -> Dispatched:

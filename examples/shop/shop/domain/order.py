@@ -184,7 +184,7 @@ class Order(AggregateRoot[OrderDTO]):
         """The order is on its way to the customer."""
 
     @classmethod
-    def place(cls, order_id: OrderID, lines: tuple[Line, ...]) -> tuple["Order", Placed]:
+    def place(cls, order_id: OrderID, lines: tuple[Line, ...]) -> tuple[Order, Placed]:
         total = sum((line.quantity * line.unit_price for line in lines), Decimal(0))
         return cls(OrderDTO(order_id, lines, total)), cls.Placed(lines=lines, total=total)
 

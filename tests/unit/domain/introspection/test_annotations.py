@@ -1,13 +1,11 @@
 """Resolution of the annotations of a dataclass."""
 
-import sys
 from dataclasses import dataclass, make_dataclass
 from datetime import date
 from decimal import Decimal
-from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeVar
+from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeAliasType, TypeVar
 
 import pytest
-from typing_extensions import TypeAliasType
 
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import (

@@ -1,7 +1,5 @@
 """A name that exists only for type checkers matters only in an annotation that we need."""
 
-import sys
-
 import pytest
 
 from tests.support import interpreter
