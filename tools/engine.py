@@ -5,6 +5,7 @@ ports are its own, and with one process all of it ends. Debian rooms stand in fo
 """
 
 import re
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -12,14 +13,13 @@ from subprocess import DEVNULL, run
 
 from tools import debian, packages
 from tools.workers import ROOT
-from worker.tooling.dev.processes import ServerProcess, wait_until_ready
+from worker.tooling.dev.processes import ServerFailed, ServerProcess, wait_until_ready
 
 _SUITE = "trixie"  # its Docker knows Compose 2
 _PACKAGES = (
     *("docker.io", "docker-cli", "docker-compose", "docker-buildx", "containerd", "runc"),
     *("iptables", "slirp4netns", "iproute2", "tini", "git"),
 )
-_PYTHON = ("python3.13", "python3.13-venv", "python3-pip", "passwd")
 _PROJECT, _ROOMS = "/run/project", "/run/rooms"  # where it sees the clone, and the rooms
 # Not chroot: health checks join the root of the mount namespace, and after a chroot that would be
 # this machine's own.
@@ -118,10 +118,18 @@ def _named(name: str, file: str) -> str:
 
 
 def _python() -> Path:
-    root = debian.room(_SUITE, "python", *_PYTHON)
-    (root / "usr/bin/python").unlink(missing_ok=True)
-    (root / "usr/bin/python").symlink_to("python3")
-    for path in [*root.glob("usr/lib/python3*/EXTERNALLY-MANAGED"), *root.rglob("*.pyc")]:
+    """Return a room with our own Python in /usr/local, since Debian has only an older one."""
+    if sys.base_prefix == "/usr":
+        raise ServerFailed("This needs a Python with a folder of its own, as pyenv or uv makes it.")
+    root = debian.room(_SUITE, "python-base", "ca-certificates", "passwd", "tzdata")
+    debian.run("cp", "--archive", f"{sys.base_prefix}/.", str(root / "usr/local"))
+    programs = root / "usr/local/bin"
+    (programs / "python").unlink(missing_ok=True)
+    (programs / "python").symlink_to("python3")
+    (programs / "pip").unlink(missing_ok=True)
+    (programs / "pip").write_text('#!/bin/sh\nexec python -m pip "$@"\n')
+    (programs / "pip").chmod(0o755)
+    for path in [*root.glob("usr/local/lib/python3*/EXTERNALLY-MANAGED"), *root.rglob("*.pyc")]:
         path.unlink()  # as the official image has none
     # Whom this machine trusts, an installation in a build trusts, too.
     trusted = "etc/ssl/certs/ca-certificates.crt"

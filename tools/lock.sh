@@ -22,9 +22,8 @@ compile pyproject.toml --extra project --constraint requirements-dev.lock \
 compile pyproject.toml --extra catalog --extra project --extra tracing --resolution lowest-direct \
     --no-deps --output-file "$folder/lowest.txt"
 echo 'anyio<4.15' >>"$folder/lowest.txt" # Later ones warn of the lowest starlette's test client.
-# The lint does not run there, and the import-linter that fits has no build for our Python.
+echo import-linter >"$folder/excluded.txt" # The lint does not run there, and it needs a newer rich.
 compile pyproject.toml --all-extras --constraint "$folder/lowest.txt" --no-annotate \
-    --no-emit-package import-linter --no-emit-package grimp \
-    --output-file requirements-lowest.lock
+    --excludes "$folder/excluded.txt" --output-file requirements-lowest.lock
 # An older pip wants `name[extra]` in the list, where that is what another package asks for.
 compile tools/libraries/requirements.in --no-strip-extras --output-file tools/libraries/requirements.lock

@@ -89,7 +89,7 @@ def _broken_utf8(source: random.Random) -> BadMessage:
 
 def _nested_deeply(source: random.Random) -> BadMessage:
     depth = source.choice([2_000, 9_000])
-    return BadMessage("malformed", b'{"command_id":' + b"[" * depth + b"]" * depth + b"}")
+    return BadMessage("invalid", b'{"command_id":' + b"[" * depth + b"]" * depth + b"}")
 
 
 def _too_large(source: random.Random) -> BadMessage:
