@@ -65,12 +65,12 @@ else:
 pytest_plugins = ["worker.testing.databases", "worker.testing.recording_fixture"]
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
+def pytest_addoption(parser: "pytest.Parser") -> None:
     """Add the option `component` to pytest's configuration file."""
     parser.addini("component", "The module with the AGGREGATES to test, such as shop.component")
 
 
-def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+def pytest_load_initial_conftests(early_config: "pytest.Config") -> None:
     """Select the project's aggregates and register the fixtures, before any conftest.py loads."""
     conflict = import_packages_or_report_conflict()
     if conflict:
@@ -81,7 +81,7 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     early_config.pluginmanager.import_plugin("worker.testing.fixtures")
 
 
-def pytest_configure(config: pytest.Config) -> None:
+def pytest_configure(config: "pytest.Config") -> None:
     """Report a missing `component` module. This runs late, as a conftest.py may extend the path."""
     module_name = config.getini("component")
     if not module_name:

@@ -20,7 +20,7 @@ def sqlite_template(_worker_sqlite_template: Path) -> Path:
 
 
 @pytest.fixture
-def sqlite(_worker_sqlite: Database) -> Database:
+def sqlite(_worker_sqlite: "Database") -> "Database":
     """A migrated SQLite database for one test."""
     return _worker_sqlite
 
@@ -32,6 +32,6 @@ def postgresql_template(_worker_postgresql_template: str) -> str:
 
 
 @pytest.fixture
-def postgresql(_worker_postgresql: Database) -> Database:
+def postgresql(_worker_postgresql: "Database") -> "Database":
     """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
     return _worker_postgresql
