@@ -5,6 +5,7 @@ import shutil
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from urllib.error import HTTPError
 from urllib.request import urlopen
 
 from tools.packages import found_or_installed
@@ -57,6 +58,11 @@ def prometheus(ports: Sequence[int], rules: Path) -> Iterator[str]:
 
 
 def _answers(page: str) -> bool:
-    with suppress(OSError), urlopen(page, timeout=2) as answer:
-        return bool(answer.status == 200)
+    with suppress(OSError):
+        try:
+            answer = urlopen(page, timeout=2)
+        except HTTPError as error:
+            answer = error
+        with answer:
+            return bool(answer.status == 200)
     return False

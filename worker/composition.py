@@ -45,6 +45,7 @@ from worker.definition.task_handler import (
 )
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import log
+from worker.runtime.project import resolve_lazy_imports
 from worker.settings import Settings, import_aggregates_module
 
 
@@ -169,12 +170,14 @@ def check_aggregate_classes(settings: Settings) -> None:
 
 
 def import_definition() -> ComponentDefinition:
-    """Import the project's parts from the module named by `$AGGREGATES`.
+    """Import the project's parts from the module named by `$AGGREGATES`, also the lazy ones.
 
     Raises:
         SettingsError: The module does not exist, or has no tuple `AGGREGATES`.
     """
-    return read_definition(import_aggregates_module())
+    module = import_aggregates_module()
+    resolve_lazy_imports()
+    return read_definition(module)
 
 
 def import_aggregate_definitions() -> tuple[Aggregate, ...]:

@@ -3,12 +3,14 @@
 Quoted names and `type` aliases become the types that they stand for.
 """
 
+import builtins
 import inspect
 import sys
-from annotationlib import Format
+from annotationlib import Format, ForwardRef, call_annotate_function
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import MISSING, Field, fields
-from types import NoneType, UnionType
+from dataclasses import MISSING, Field, fields, is_dataclass
+from functools import cached_property
+from types import CellType, FunctionType, MemberDescriptorType, NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin, get_type_hints
 
 from domain.introspection import DefinitionError
@@ -18,6 +20,14 @@ from domain.meta import Meta
 # An unquoted annotation may use a name that exists only for type checkers. Reading it then fails,
 # unless such names are kept as forward references.
 _ANNOTATION_FORMAT = Format.FORWARDREF
+_METHOD_AND_SLOT_TYPES = (
+    FunctionType,
+    classmethod,
+    staticmethod,
+    property,
+    cached_property,
+    MemberDescriptorType,
+)
 
 
 class ParsedAnnotation(NamedTuple):
@@ -108,16 +118,57 @@ def resolve_field_annotation(cls: type[Any], name: str) -> Any:
     place = f"{qualified_class_name(cls)}.{name}"
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
-        hint = resolve_forward_references(
-            get_annotations(owner)[name], owner.__module__, vars(owner)
-        )
-        hint = expand_type_aliases(hint)
+        scope = _scope_without_members(owner)
+        annotation = _evaluate_annotations(owner, scope)[name]
+        hint = expand_type_aliases(resolve_forward_references(annotation, owner.__module__, scope))
+        _require_defined_extras(hint)
         parse_annotation(hint)  # resolves an alias inside a `NewType`, too
     except DefinitionError as error:
         raise unresolvable_type_error(place, error.__cause__ or error) from error
     except Exception as error:  # an annotation is an expression, which may raise anything
         raise unresolvable_type_error(place, error) from error
     return hint
+
+
+def _scope_without_members(cls: type[Any]) -> dict[str, Any]:
+    """Return the names of a class's body, except the fields and methods that hide outer names.
+
+    Python evaluates annotations after the body has ended. So a later field `date` would otherwise
+    change the meaning of `due: date`, and a method `list` that of `tags: list[str]`.
+    """
+    outer_names = {*vars(builtins), *getattr(sys.modules.get(cls.__module__), "__dict__", ())}
+    field_names = {field.name for field in fields(cls)} if is_dataclass(cls) else set()
+    return {
+        name: value
+        for name, value in vars(cls).items()
+        if name not in outer_names
+        or not (name in field_names or isinstance(value, _METHOD_AND_SLOT_TYPES))
+    }
+
+
+def _evaluate_annotations(cls: type[Any], scope: dict[str, Any]) -> dict[str, Any]:
+    """Return the annotations of a class as if its body had only these names."""
+    annotate = getattr(cls, "__annotate__", None)
+    if not isinstance(annotate, FunctionType) or scope.keys() == vars(cls).keys():
+        return get_annotations(cls)
+    # The function finds the body's names in a cell of its closure.
+    cells = zip(annotate.__code__.co_freevars, annotate.__closure__ or (), strict=True)
+    closure = tuple(CellType(scope) if name == "__classdict__" else cell for name, cell in cells)
+    rescoped = FunctionType(annotate.__code__, annotate.__globals__, closure=closure)
+    return call_annotate_function(rescoped, _ANNOTATION_FORMAT)
+
+
+def _require_defined_extras(hint: Any) -> None:
+    """Raise `NameError` for an undefined name beside a type in `Annotated`. It may be a limit."""
+    arguments = get_args(hint)
+    if get_origin(hint) is Annotated:
+        extras = arguments[1:]
+        limits = [each for meta in extras if isinstance(meta, Meta) for each in vars(meta).values()]
+        undefined = [each for each in (*extras, *limits) if isinstance(each, ForwardRef)]
+        if undefined:
+            raise NameError(f"a name in `{undefined[0].__forward_arg__}` is not defined")
+    for argument in arguments:
+        _require_defined_extras(argument)
 
 
 def field_type_or_any(cls: type[Any], name: str) -> Any:

@@ -37,7 +37,7 @@ TEXT_ID_PATTERN = STORABLE_TEXT_PATTERN.replace(
 _DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _RFC_3339_PATTERN = re.compile(
     _DATE_PATTERN.pattern
-    + r"[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
+    + r"[Tt ](?:[01][0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
 )
 
 

@@ -14,6 +14,7 @@ file `held` there, and goes on when there is a file `go`.
 
 import os
 import sys
+import warnings
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
@@ -70,7 +71,8 @@ def misbehaving(sane: Method) -> Method:
         if command.value == "thread":
             Thread(target=Event().wait).start()
         if command.value == "fork":
-            child = os.fork()
+            with warnings.catch_warnings(action="ignore"):  # Python warns of the other threads.
+                child = os.fork()
             if not child:
                 sys.exit(7)
             assert os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == 7

@@ -10,8 +10,8 @@ from worker.amqp.url import parse_first_amqp_url
 from worker.client.connection_thread import OpenBroker
 from worker.client.encoding import CommandEncoder
 from worker.client.import_cycles import unfinished_modules, would_close_cycle
-from worker.composition import build_message_codec, import_definition
-from worker.definition.component import lists_entries
+from worker.composition import build_message_codec
+from worker.definition.component import lists_entries, read_definition
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.project import aggregates_module_name
 from worker.settings import (
@@ -73,7 +73,8 @@ def _import_own_target(given: Settings | None) -> Target:
             " functions."
         )
     settings = given or read_sender_settings()
-    definition = import_definition()
+    # The sender's lazy imports stay lazy, since they may break a cycle of imports.
+    definition = read_definition(import_aggregates_module())
     codec = build_message_codec(definition)
     encoder = CommandEncoder(definition, codec, settings.max_message_bytes)
     return own_target(OwnComponent(settings, encoder))

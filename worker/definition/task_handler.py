@@ -27,14 +27,8 @@ from worker.definition.rate import Rate, wrong_rate_limit_error
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings, TeamSettings
 
-if TYPE_CHECKING:
-    import typing_extensions
-
-    # With a default, a type checker accepts `TaskHandler` without a type argument.
-    SettingsT = typing_extensions.TypeVar("SettingsT", bound=TeamSettings, default=TeamSettings)
-else:
-    SettingsT = TypeVar("SettingsT", bound=TeamSettings)
-
+# With a default, a type checker accepts `TaskHandler` without a type argument.
+SettingsT = TypeVar("SettingsT", bound=TeamSettings, default=TeamSettings)
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
 Owns = Callable[[str | type[Any], AggregateId], bool]

@@ -50,7 +50,7 @@ def _count_messages_decoded_in_subprocess(
     """Return how many messages a child process has decoded before it ended or hung."""
     read_end, write_end = os.pipe()
     with warnings.catch_warnings():
-        # Newer versions of Python warn, because locks of other threads stay locked in the child.
+        # Python warns, because locks of other threads stay locked in the child.
         warnings.simplefilter("ignore", DeprecationWarning)
         child = os.fork()
     if child == 0:

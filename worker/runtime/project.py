@@ -1,9 +1,10 @@
 """Functions that find and import the module that defines the `AGGREGATES` tuple."""
 
+import sys
 from importlib import import_module
-from types import ModuleType
+from types import LazyImportType, ModuleType
 
-from persistence.config.project import aggregates_module_name_from_env
+from persistence.config.project import aggregates_module_name_from_env, source_package_names
 
 DEFAULT_AGGREGATES_MODULE = "worker.aggregates"  # the sample
 
@@ -16,6 +17,22 @@ def aggregates_module_name() -> str:
 def load_aggregates_module() -> ModuleType:
     """Import the module that defines `AGGREGATES`, which also defines the aggregates' tables."""
     return import_module(aggregates_module_name())
+
+
+def resolve_lazy_imports() -> None:
+    """Run the `lazy` imports of the project's modules, and of those that these import.
+
+    The checks of the start could not see their names. And an import that first runs in a command
+    would count as that command's memory and context variables.
+    """
+    packages = source_package_names()
+    seen: set[str] = set()
+    while names := {name for name in [*sys.modules] if name.partition(".")[0] in packages} - seen:
+        seen |= names
+        for module in filter(None, map(sys.modules.get, sorted(names))):
+            for name, value in [*vars(module).items()]:
+                if type(value) is LazyImportType:
+                    getattr(module, name)
 
 
 def wrong_component_hint() -> str:

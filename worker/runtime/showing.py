@@ -6,6 +6,7 @@ from collections.abc import Callable, MutableMapping
 from dataclasses import fields, is_dataclass
 from datetime import date, time, timedelta
 from enum import Enum
+from itertools import accumulate
 from typing import Any
 from uuid import uuid4
 
@@ -24,6 +25,10 @@ _CHARS_TO_ESCAPE_IN_MULTILINE = re.compile(f"[\0-\x08\x0b-\x1f{_INVISIBLE_CHARAC
 # `json.dumps` has escaped the C0 controls already, except for the newlines of its indentation.
 _CHARS_TO_ESCAPE_IN_JSON = re.compile(f"[{_INVISIBLE_CHARACTER_RANGES}]")
 _MULTILINE_LOG_FIELDS = ("exception", "stack", "stacks", "traceback")
+
+_MAX_INDENTED_DEPTH = 100  # The indentation grows with the square of the depth.
+_STRING_OR_BRACKET = re.compile(r'"(?:[^"\\]|\\.)*+"?|[][{}]', re.DOTALL)
+_DEPTH_CHANGES = {"[": 1, "{": 1, "]": -1, "}": -1}
 
 
 def escape_line(text: str) -> str:
@@ -102,10 +107,17 @@ def pretty_json(value: Any) -> str:
     """Format a value or a JSON string as indented JSON. Other strings are only escaped."""
     if not isinstance(value, str):
         return json_text(value, indent=2)
+    if _nesting_depth(value) > _MAX_INDENTED_DEPTH:
+        return escape_multiline(value)
     try:
         return rewrite_json(value, indent=2)
     except ValueError, RecursionError:
         return escape_multiline(value)
+
+
+def _nesting_depth(document: str) -> int:
+    tokens = _STRING_OR_BRACKET.findall(document)
+    return max(accumulate(_DEPTH_CHANGES.get(token, 0) for token in tokens), default=0)
 
 
 def rewrite_json(

@@ -245,3 +245,9 @@ def test_a_value_object_is_shown_with_its_fields():
 )
 def test_numbers_of_a_body_are_shown_as_they_came(number):
     assert pretty_json(f'{{"amounts":[{number}]}}') == f'{{\n  "amounts": [\n    {number}\n  ]\n}}'
+
+
+@pytest.mark.parametrize("beginning", ["[", '["' + "]" * 5000 + '\\"",'])
+def test_deeply_nested_json_is_not_indented(beginning):
+    document = beginning + "[" * 5000 + "]" * 5001
+    assert pretty_json(document) == document

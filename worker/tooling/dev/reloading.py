@@ -6,6 +6,7 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from typing import Any
+from urllib.error import HTTPError
 from urllib.request import ProxyHandler, build_opener
 
 from rich.console import RenderableType
@@ -232,6 +233,11 @@ def _applied_migration_revisions() -> set[str]:
 def _is_ready(readiness_url: str) -> bool:
     """Return whether a readiness endpoint answers with success. HTTP proxies are bypassed."""
     opener = build_opener(ProxyHandler({}))
-    with suppress(OSError), opener.open(readiness_url, timeout=READINESS_REQUEST_TIMEOUT_SECONDS):
-        return True
-    return False
+    try:
+        opener.open(readiness_url, timeout=READINESS_REQUEST_TIMEOUT_SECONDS).close()
+    except HTTPError as error:
+        error.close()
+        return False
+    except OSError:
+        return False
+    return True

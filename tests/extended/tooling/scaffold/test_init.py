@@ -228,8 +228,10 @@ def test_no_file_keeps_the_name_of_the_template(folder):
 def test_its_ci_uses_no_action_that_needs_node_20(folder):
     worker("init", "shop")
     workflow = yaml.safe_load((folder / "shop/.github/workflows/ci.yml").read_text())
-    (action,) = [step["uses"] for step in workflow["jobs"]["test"]["steps"] if "uses" in step]
-    assert int(action.removeprefix("actions/checkout@v")) >= 5
+    actions = [step["uses"] for step in workflow["jobs"]["test"]["steps"] if "uses" in step]
+    versions = dict(action.split("@v") for action in actions)
+    assert versions.keys() == {"actions/checkout", "actions/setup-python"}
+    assert min(map(int, versions.values())) >= 6
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,13 @@
 """A name that exists only for type checkers matters only in an annotation that we need."""
 
+from dataclasses import dataclass
+from datetime import date
+from typing import Annotated
+
 import pytest
 
+from domain import Meta
+from domain.introspection.annotations import resolve_dataclass_field_types
 from tests.support import interpreter
 from tests.support.project import environment
 
@@ -93,3 +99,63 @@ def test_an_annotation_that_we_need_is_named_in_the_error(needed, tmp_path):
     error = run(source, tmp_path).stderr.splitlines()[-1]
     assert needed.partition(":")[0] in error
     assert "not under `TYPE_CHECKING`" in error
+
+
+@pytest.mark.parametrize(
+    "annotation",
+    [
+        "Annotated[int, Hidden(min=1)]",
+        "Annotated[int, Meta(max=Hidden)]",
+        "tuple[Annotated[int, Hidden], ...] | None",
+    ],
+)
+def test_a_limit_with_such_a_name_is_not_dropped(annotation, tmp_path):
+    imports = "from typing import Annotated\nfrom domain import Meta\n"
+    source = imports + PROJECT.replace("count: int", f"count: {annotation}")
+    error = run(source, tmp_path).stderr.splitlines()[-1]
+    assert "Line.count" in error
+    assert "not under `TYPE_CHECKING`" in error
+
+
+@pytest.mark.parametrize("slots", [False, True])
+def test_a_later_member_does_not_hide_a_type(slots):
+    @dataclass(slots=slots)
+    class Loan:
+        MOST = 3
+        due: date
+        days: Annotated[int, Meta(max=MOST)]
+        tags: list[str]
+        kinds: set[str]
+        date: str | None = None
+
+        def list(self): ...
+
+        @property
+        def set(self): ...
+
+    assert resolve_dataclass_field_types(Loan) == {
+        "due": date,
+        "days": Annotated[int, Meta(max=3)],
+        "tags": list[str],
+        "kinds": set[str],
+        "date": str | None,
+    }
+
+
+def test_the_start_checks_what_a_project_imports_lazily(tmp_path):
+    package = tmp_path / "shop"
+    package.mkdir()
+    files = {
+        "component.py": "AGGREGATES = ()\nlazy from shop.lists import SCHEDULE",
+        "lists.py": "lazy from shop.nightly import SCHEDULE",
+        "nightly.py": (
+            "from worker import Schedule\n"
+            "def run(at): ...\n"
+            "SCHEDULE = (Schedule('nightly', '0 3 * * *', run),)"
+        ),
+    }
+    for name, text in files.items():
+        (package / name).write_text(text)
+    (tmp_path / "start.py").write_text("import worker; worker.compose(worker.read_settings())")
+    result = interpreter.run(["start"], environment(AGGREGATES="shop.component"), tmp_path)
+    assert "SCHEDULE in shop.component would be ignored" in result.stderr.splitlines()[-1]
