@@ -37,7 +37,7 @@ TEXT_ID_PATTERN = STORABLE_TEXT_PATTERN.replace(
 _DATE_PATTERN = re.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}")
 _RFC_3339_PATTERN = re.compile(
     _DATE_PATTERN.pattern
-    + r"[Tt ](?:[01][0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
+    + r"[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})"
 )
 
 
@@ -315,6 +315,8 @@ class Timestamp(Field[datetime]):
     def _parse(self, value: Any) -> datetime:
         """Parse a time that may have no equivalent in UTC. A leap second can overflow."""
         if not isinstance(value, str) or not _RFC_3339_PATTERN.fullmatch(value):
+            raise self.refusal()
+        if value[11:13] == "24":  # Python reads it as the next day, but RFC 3339 has no such hour.
             raise self.refusal()
         # `datetime` cannot represent a leap second, so use the second after it.
         is_leap_second = value[17:19] == "60"
