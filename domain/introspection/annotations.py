@@ -119,7 +119,7 @@ def resolve_field_annotation(cls: type[Any], name: str) -> Any:
     try:
         owner = next(base for base in cls.__mro__ if name in get_annotations(base))
         scope = _scope_without_members(owner)
-        annotation = _evaluate_annotations(owner, scope)[name]
+        annotation = get_annotations(owner)[name]
         hint = expand_type_aliases(resolve_forward_references(annotation, owner.__module__, scope))
         _require_defined_extras(hint)
         parse_annotation(hint)  # resolves an alias inside a `NewType`, too
@@ -136,26 +136,21 @@ def _scope_without_members(cls: type[Any]) -> dict[str, Any]:
     Python evaluates annotations after the body has ended. So a later field `date` would otherwise
     change the meaning of `due: date`, and a method `list` that of `tags: list[str]`.
     """
-    outer_names = {*vars(builtins), *getattr(sys.modules.get(cls.__module__), "__dict__", ())}
+    module_names = getattr(sys.modules.get(cls.__module__), "__dict__", {})
     field_names = {field.name for field in fields(cls)} if is_dataclass(cls) else set()
-    return {
-        name: value
-        for name, value in vars(cls).items()
-        if name not in outer_names
-        or not (name in field_names or isinstance(value, _METHOD_AND_SLOT_TYPES))
-    }
+
+    def hides(name: str, value: object) -> bool:
+        is_outer = name in module_names or name in vars(builtins)
+        return is_outer and (name in field_names or isinstance(value, _METHOD_AND_SLOT_TYPES))
+
+    return {name: value for name, value in vars(cls).items() if not hides(name, value)}
 
 
-def _evaluate_annotations(cls: type[Any], scope: dict[str, Any]) -> dict[str, Any]:
-    """Return the annotations of a class as if its body had only these names."""
-    annotate = getattr(cls, "__annotate__", None)
-    if not isinstance(annotate, FunctionType) or scope.keys() == vars(cls).keys():
-        return get_annotations(cls)
-    # The function finds the body's names in a cell of its closure.
+def _with_scope(annotate: FunctionType, scope: dict[str, Any]) -> Any:
+    """Copy the `__annotate__` of a class. It finds the body's names in a cell of its closure."""
     cells = zip(annotate.__code__.co_freevars, annotate.__closure__ or (), strict=True)
     closure = tuple(CellType(scope) if name == "__classdict__" else cell for name, cell in cells)
-    rescoped = FunctionType(annotate.__code__, annotate.__globals__, closure=closure)
-    return call_annotate_function(rescoped, _ANNOTATION_FORMAT)
+    return FunctionType(annotate.__code__, annotate.__globals__, closure=closure)
 
 
 def _require_defined_extras(hint: Any) -> None:
@@ -219,6 +214,11 @@ def qualified_class_name(cls: type[Any]) -> str:
 
 def get_annotations(owner: Callable[..., Any]) -> dict[str, Any]:
     """Return the annotations of a class or function, even if they use undefined names."""
+    annotate = getattr(owner, "__annotate__", None)
+    if isinstance(owner, type) and isinstance(annotate, FunctionType):
+        scope = _scope_without_members(owner)
+        if len(scope) < len(vars(owner)):
+            return call_annotate_function(_with_scope(annotate, scope), _ANNOTATION_FORMAT)
     return inspect.get_annotations(owner, format=_ANNOTATION_FORMAT)
 
 

@@ -81,6 +81,10 @@ compose(
     subscriptions=[Subscription("lines", "line", heard, id=event_id)],
 )
 """
+CHECK_ID_TYPE = """
+from domain.introspection.annotations import field_type_or_any
+assert field_type_or_any(OrderDTO, "id") is int
+"""
 
 
 def run(source, folder):
@@ -140,6 +144,12 @@ def test_a_later_member_does_not_hide_a_type(slots):
         "kinds": set[str],
         "date": str | None,
     }
+
+
+def test_the_column_of_a_mapped_field_does_not_hide_a_type(tmp_path):
+    more = "    tags: list[str] | None = None\n    list: str = ''\n    version: int = 0"
+    result = run(PROJECT.replace("    version: int = 0", more) + CHECK_ID_TYPE, tmp_path)
+    assert result.returncode == 0, result.stderr
 
 
 def test_the_start_checks_what_a_project_imports_lazily(tmp_path):
