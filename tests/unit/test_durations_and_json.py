@@ -317,10 +317,13 @@ def test_a_project_s_own_fields_and_columns_stay_in_force(database):
     columns = [sa.Column("period", sa.Interval), sa.Column("extra", sa.JSON)]
     aggregate = record_aggregate({"period": timedelta, "extra": JsonValue}, columns=columns)
 
+    def parse(text):  # marshmallow 3 would count the further parameters of `json.loads`
+        return json.loads(text)
+
     class PutSchema(CommandSchema):
         message = aggregate.commands.Put
         period = marshmallow.fields.TimeDelta()
-        extra = marshmallow.fields.Function(deserialize=json.loads)
+        extra = marshmallow.fields.Function(deserialize=parse)
 
     records = Records(database, replace(aggregate, schemas=(PutSchema,)))
     records.put({"period": 90, "extra": "[1]"})
