@@ -126,14 +126,17 @@ def _python() -> Path:
     programs = root / "usr/local/bin"
     (programs / "python").unlink(missing_ok=True)
     (programs / "python").symlink_to("python3")
-    (programs / "pip").unlink(missing_ok=True)
-    (programs / "pip").write_text('#!/bin/sh\nexec python -m pip "$@"\n')
-    (programs / "pip").chmod(0o755)
+    # Its scripts and time zones are still looked for in its old folder.
+    old_folder = root / Path(sys.base_prefix).resolve().relative_to("/")
+    if not (old_folder.exists() or old_folder.is_symlink()):
+        old_folder.parent.mkdir(parents=True, exist_ok=True)
+        old_folder.symlink_to("/usr/local")
     for path in [*root.glob("usr/local/lib/python3*/EXTERNALLY-MANAGED"), *root.rglob("*.pyc")]:
         path.unlink()  # as the official image has none
     # Whom this machine trusts, an installation in a build trusts, too.
     trusted = "etc/ssl/certs/ca-certificates.crt"
     (root / trusted).write_bytes(Path("/", trusted).read_bytes())
+    (root / "usr/local/ssl/cert.pem").unlink(missing_ok=True)  # conda's list would replace it
     return root
 
 
