@@ -168,13 +168,13 @@ class DeadLetterStore(InsertBuffer):
             self._rows.append(row)
 
     def write_large(
-        self, select_body_of_row: Callable[[int], ColumnElement[bytes]], alive: Callable[[], None]
+        self, select_body_of_row: Callable[[int], Select[Any]], alive: Callable[[], None]
     ) -> None:
         """Insert the dead letters that `pending_inserts` lacks. Call `alive` between statements."""
         for row, cut_row in self._single_rows:
             if cut_row:
-                whole = {"body": select_body_of_row(cut_row.id), "body_bytes": cut_row.body_bytes}
-                self._insert(row | whole)
+                body = select_body_of_row(cut_row.id)
+                self._insert_with_body(row | {"body_bytes": cut_row.body_bytes}, body)
             elif self._transaction.is_postgresql and len(row["body"]) > _BODY_PART_BYTES:
                 self._insert_in_parts(row, alive)
             else:
@@ -183,6 +183,14 @@ class DeadLetterStore(InsertBuffer):
         if self._body_bytes > _BODY_PART_BYTES and not self._transaction.is_postgresql:
             # SQLite keeps the parameters of a statement, so the pool must replace the connection.
             self._transaction.connection.connection.invalidate(soft=True)
+
+    def _insert_with_body(self, row: dict[str, Any], body: Select[Any]) -> None:
+        """Let the database copy a body. For a subquery or RETURNING, SQLite makes more copies."""
+        names = [name for name in row if name != "body"]
+        values = [literal(row[name], _dead_letter_columns[name].type) for name in names]
+        insert = dead_letters.insert().from_select(["body", *names], body.add_columns(*values))
+        result = self._transaction.execute(insert.execution_options(preserve_rowcount=True))
+        check_affected_row_count(dead_letters, 1, result.rowcount)
 
     def _insert_in_parts(self, row: dict[str, Any], alive: Callable[[], None]) -> None:
         """Send a body as rows that are never committed, and let the server join them.

@@ -73,12 +73,12 @@ def beginning_of(
     return sa.func.coalesce(sa.func.substr(as_bytes, one, size), as_bytes)  # An empty one is NULL.
 
 
-def select_whole_body(row_id: int, is_postgresql: bool) -> sa.ColumnElement[bytes]:
-    """Build the subquery for the bytes of a row's body, so that the database can copy them."""
+def select_whole_body(row_id: int, is_postgresql: bool) -> sa.Select[Any]:
+    """Build the query for the bytes of a row's body, so that the database can copy them."""
     body: sa.ColumnElement[bytes] = sa.cast(_columns.body, sa.LargeBinary)
     if is_postgresql:
         body = sa.func.convert_to(_columns.body, sa.literal_column("'UTF8'"))
-    return sa.select(body).where(_columns.id == row_id).scalar_subquery()
+    return sa.select(body).where(_columns.id == row_id)
 
 
 def may_mention(command_id: UUID, length: int) -> sa.ColumnElement[bool]:

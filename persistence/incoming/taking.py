@@ -77,8 +77,11 @@ class IncomingReader:
         ids = ids_of_first_page(row for row in self._read_first(limit) if row.id <= last_id)
         if not ids:
             return None
-        statement = _build_delivery(self._max_body_bytes, self._database.is_postgresql)
+        is_postgresql = self._database.is_postgresql
+        statement = _build_reading(self._max_body_bytes, is_postgresql)
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
+            if not is_postgresql:  # With RETURNING, SQLite would hold a body four times.
+                connection.execute(_COUNT_DELIVERY, {"ids": ids})
             results = connection.execute(statement, {"ids": ids}).all()
         return sorted(map(IncomingRow._make, results))
 
@@ -121,8 +124,8 @@ class IncomingStore:
         self._locked_ids = {row.id for row in rows}
         return self._locked_ids
 
-    def select_body(self, row_id: int) -> sa.ColumnElement[bytes]:
-        """Build the subquery for the whole body of a row."""
+    def select_body(self, row_id: int) -> sa.Select[Any]:
+        """Build the query for the whole body of a row."""
         return select_whole_body(row_id, self._transaction.is_postgresql)
 
     def delete(self, row_ids: Iterable[int]) -> None:
@@ -135,14 +138,21 @@ class IncomingStore:
 
 
 @cache
-def _build_delivery(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
-    statement = incoming_commands.update().where(ColumnInListCondition(_columns.id))
-    if is_postgresql:  # A count need not survive a crash of the server.
-        statement = statement.where(sa.func.set_config("synchronous_commit", "off", True) == "off")
+def _build_reading(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
+    """Build the statement that reads rows. On PostgreSQL, it also counts their delivery."""
     columns = row_columns(max_body_bytes, is_postgresql)
-    return statement.values(deliveries=_columns.deliveries + 1).returning(*columns)
+    if not is_postgresql:
+        return sa.select(*columns).where(ColumnInListCondition(_columns.id))
+    # A count need not survive a crash of the server.
+    commits_lazily = sa.func.set_config("synchronous_commit", "off", True) == "off"
+    return _COUNT_DELIVERY.where(commits_lazily).returning(*columns)
 
 
+_COUNT_DELIVERY = (
+    incoming_commands.update()
+    .where(ColumnInListCondition(_columns.id))
+    .values(deliveries=_columns.deliveries + 1)
+)
 _SELECT_LAST_ID = (
     sa.select(_columns.id)
     .where(IS_OWN_ROW)
