@@ -41,7 +41,7 @@ def batch_ids_by_body_size[RowId](
     id_column: sa.Column[Any],
     *conditions: sa.ColumnElement[bool],
 ) -> Iterator[list[RowId]]:
-    """Split ids, in order, into batches whose rows have at most `BATCH_BYTES` in their bodies."""
+    """Split ids, in order, into batches with at most `BATCH_BYTES` of message bodies."""
     size_query = sa.select(id_column, sa.func.length(id_column.table.c.body))
     for start in range(0, len(ids), MAX_ROWS_PER_BATCH):
         page = ids[start : start + MAX_ROWS_PER_BATCH]

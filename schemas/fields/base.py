@@ -31,7 +31,7 @@ def said(description: str, example: Any = None) -> dict[str, Any]:
     return metadata
 
 
-class Field[T](fields.Field, ABC):  # type: ignore[type-arg]  # generic from version 4 on
+class Field[T](fields.Field, ABC):  # type: ignore[type-arg]  # marshmallow 4 makes it generic
     """The base class of fields, which convert between a Python value and its JSON form.
 
     For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must

@@ -91,7 +91,7 @@ class CheckFinding(NamedTuple):
         }
 
     def with_error(self, label: str, error: str | None) -> CheckFinding:
-        """Return a copy whose description ends with an error, except when it is redacted.
+        """Return a copy with an error appended to the description. `redacted` omits the error.
 
         The error may contain text from message bodies. The description and the remedy must not.
         """
@@ -101,7 +101,7 @@ class CheckFinding(NamedTuple):
         return self._replace(sentence=sentence, redacted_sentence=self.sentence)
 
     def redacted(self) -> CheckFinding:
-        """Return a copy of this check result whose description quotes no message bodies."""
+        """Return a copy of this finding without any text from message bodies."""
         return self._replace(sentence=self.redacted_sentence or self.sentence)
 
 
