@@ -175,14 +175,13 @@ class DeadLetterStore(InsertBuffer):
             if cut_row:
                 body = select_body_of_row(cut_row.id)
                 self._insert_with_body(row | {"body_bytes": cut_row.body_bytes}, body)
-            elif self._transaction.is_postgresql and len(row["body"]) > _BODY_PART_BYTES:
+            elif len(row["body"]) <= _BODY_PART_BYTES:
+                self._insert(row)
+            elif self._transaction.is_postgresql:
                 self._insert_in_parts(row, alive)
             else:
-                self._insert(row)
+                self._insert_and_fill(row)
             alive()
-        if self._body_bytes > _BODY_PART_BYTES and not self._transaction.is_postgresql:
-            # SQLite keeps the parameters of a statement, so the pool must replace the connection.
-            self._transaction.connection.connection.invalidate(soft=True)
 
     def _insert_with_body(self, row: dict[str, Any], body: Select[Any]) -> None:
         """Let the database copy a body. For a subquery or RETURNING, SQLite makes more copies."""
@@ -207,6 +206,12 @@ class DeadLetterStore(InsertBuffer):
         body = select(joined).where(columns.id.in_(part_ids)).scalar_subquery()
         self._insert(row | {"body": body})
         self.delete_by_ids(part_ids)
+
+    def _insert_and_fill(self, row: dict[str, Any]) -> None:
+        """Write a body straight into SQLite's pages. As a parameter, it would be copied twice."""
+        letter_id = self._insert(row | {"body": func.zeroblob(len(row["body"]))})
+        with self._transaction.driver.blobopen(dead_letters.name, "body", letter_id) as blob:
+            blob.write(row["body"])
 
     def _insert(self, row: dict[str, Any]) -> int:
         # A cached statement would keep the values that it was first built with.

@@ -34,8 +34,6 @@ class Senders:
     def __init__(self, owner):
         self.owner = owner
         self.system = owner.system
-        # SQLite runs in the consumer, and makes two more copies of a value.
-        self.further_megabytes = 100 if self.system.database_url.startswith("sqlite") else 0
         self.queues = {
             "commands": self.system.queue,
             "subscription": f"{self.system.name}.subscriptions",
@@ -93,7 +91,7 @@ class Senders:
     def assert_peak(self, consumer):
         peak = peak_memory(consumer.pid) // MB
         print(f"The consumer has reached {peak} MB.")
-        assert peak < 350 + self.further_megabytes
+        assert peak < 350
 
 
 @pytest.fixture
