@@ -210,7 +210,12 @@ class DeadLetterStore(InsertBuffer):
     def _insert_and_fill(self, row: dict[str, Any]) -> None:
         """Write a body straight into SQLite's pages. As a parameter, it would be copied twice."""
         letter_id = self._insert(row | {"body": func.zeroblob(len(row["body"]))})
-        with self._transaction.driver.blobopen(dead_letters.name, "body", letter_id) as blob:
+        driver = self._transaction.driver
+        # An error that bypasses SQLAlchemy would count as a refused value, even a full disk.
+        with (
+            translate_driver_errors(),
+            driver.blobopen(dead_letters.name, "body", letter_id) as blob,
+        ):
             blob.write(row["body"])
 
     def _insert(self, row: dict[str, Any]) -> int:

@@ -1,5 +1,6 @@
 """What is committed together: inbox, outbox, retries and dead letters."""
 
+import sqlite3
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
@@ -21,6 +22,7 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
+from persistence.engine.sessions import SQLiteConnection
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.relay_session import RelaySession
@@ -297,6 +299,18 @@ def test_a_body_is_kept_whole_and_only_its_beginning_is_listed(database):
     (listed,), (view,) = views.newest(ALL_DEAD_LETTERS, 10), views.walk(ALL_DEAD_LETTERS)
     assert (len(listed.body), listed.body_bytes) == (TRUNCATED_BODY_BYTES, size)
     assert (len(view.body), view.body_bytes) == (size, size)
+
+
+def test_a_disk_that_fills_while_sqlite_writes_a_large_body_is_an_outage(sqlite, monkeypatch):
+    def fail(*_):
+        error = sqlite3.OperationalError("database or disk is full")
+        error.sqlite_errorname = "SQLITE_FULL"
+        raise error
+
+    monkeypatch.setattr(SQLiteConnection, "blobopen", fail)
+    with pytest.raises(DatabaseUnavailable, match="disk is full"):
+        bury(sqlite, letter(command=StoredCommand(bytes(5 * 2**20))))
+    assert rows(sqlite, dead_letters) == []
 
 
 def test_dead_letters_are_listed_the_newest_first(database):
