@@ -806,6 +806,46 @@ def test_dead_letters_of_the_first_format_get_the_fingerprints_of_today(alembic,
     command.upgrade(alembic, "heads")  # as after one that was broken off
 
 
+only_sqlite = pytest.mark.parametrize("empty_database_url", ["sqlite"], indirect=True)
+
+
+def store_letters(database: Database, *bodies: bytes) -> None:
+    letter = {"component": "tests", "kind": "malformed", "reason": "-", "errors": {}}
+    letter |= {"attempts": [], "properties": {}, "died_at": datetime.now(UTC)}
+    for body in bodies:
+        database.write(dead_letters.insert().values(**letter, body=body, body_bytes=len(body)))
+
+
+@only_sqlite
+def test_the_body_becomes_the_last_column_and_dead_letters_stay_as_they_are(alembic, empty):
+    """In any other column, SQLite builds a `zeroblob` in memory."""
+    command.upgrade(alembic, "c038")
+    store_letters(empty, b"", b"123", bytes(range(256)) * 300, b"purged")
+    empty.write(dead_letters.delete().where(dead_letters.c.id == 4))
+    before = rows(empty, dead_letters)
+
+    migrate(empty)
+
+    columns = empty.read(text("SELECT name FROM pragma_table_info('dead_letters') ORDER BY cid"))
+    assert columns[-1].name == "body"
+    assert rows(empty, dead_letters) == before
+    store_letters(empty, b"next")
+    assert [row["id"] for row in rows(empty, dead_letters)] == [1, 2, 3, 5]
+
+
+@only_sqlite
+def test_the_views_of_an_application_do_not_keep_the_body_from_moving(alembic, empty):
+    command.upgrade(alembic, "c038")
+    store_letters(empty, b"kept")
+    with empty.engine.begin() as connection:
+        connection.execute(text("CREATE VIEW bodies AS SELECT body FROM dead_letters"))
+        connection.execute(text("CREATE VIEW outdated AS SELECT * FROM dropped_long_ago"))
+
+    migrate(empty)
+
+    assert empty.read(text("SELECT body FROM bodies")) == [(b"kept",)]
+
+
 def test_no_migration_needs_code_that_may_change():
     """What a migration does would change with it, on each database that has yet to take it."""
     for path in sorted((ROOT / "persistence" / "migrations" / "versions").glob("*.py")):
