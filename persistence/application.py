@@ -1,17 +1,32 @@
-"""The tables and the session of application services, for packages that know no SQLAlchemy."""
+"""The tables and the database of application services, for packages that know no SQLAlchemy."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from threading import get_ident
+from typing import Any
 
 from sqlalchemy import Connection, Engine, MetaData, event
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
 from persistence.columns import metadata
-from persistence.engine.database import Database
+from persistence.engine.attendant import Watch
+from persistence.engine.database import Database, is_own_engine
 from persistence.engine.own_schema import foreign_metadata
+from persistence.held.django import DjangoHold, is_django_connection
+from persistence.held.engines import EngineHold, PlainHold, is_held
+from persistence.held.hold import Hold
+from persistence.held.sessions import find_hook_of_sessionmaker
 
-__all__ = ["MetaData", "Session", "noticing_other_commits", "register_service_metadata"]
+__all__ = [
+    "MetaData",
+    "Session",
+    "create_hold",
+    "find_hook_of_sessionmaker",
+    "is_database_of_application",
+    "is_django_connection",
+    "noticing_other_commits",
+    "register_service_metadata",
+]
 
 
 def register_service_metadata(given: MetaData | None) -> MetaData:
@@ -24,13 +39,30 @@ def register_service_metadata(given: MetaData | None) -> MetaData:
     return foreign
 
 
+def is_database_of_application(source: object) -> bool:
+    """Tell whether a service can have an object as its `database`."""
+    return isinstance(source, Engine | sessionmaker | scoped_session) or is_django_connection(
+        source
+    )
+
+
+def create_hold(source: Any, database: Database, watch: Watch) -> Hold:
+    """Prepare one command's use of a service's `database`. May raise `UnsuitableDatabase`."""
+    if source is None:
+        return PlainHold(database, watch)
+    if is_django_connection(source):
+        return DjangoHold(database, watch, source)
+    return EngineHold(database, watch, source)
+
+
 @contextmanager
-def noticing_other_commits(database: Database, notice: Callable[[], None]) -> Iterator[None]:
-    """Call a function whenever this thread commits by another engine than the database's."""
+def noticing_other_commits(notice: Callable[[], None]) -> Iterator[None]:
+    """Call a function whenever this thread commits by an engine that is neither held nor ours."""
     thread_id = get_ident()
 
     def on_commit(connection: Connection) -> None:
-        if connection.engine is not database.engine and get_ident() == thread_id:
+        engine = connection.engine
+        if get_ident() == thread_id and not (is_own_engine(engine) or is_held(engine)):
             notice()
 
     event.listen(Engine, "commit", on_commit)

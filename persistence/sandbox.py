@@ -13,11 +13,9 @@ import sqlalchemy as sa
 from sqlalchemy.engine.default import DefaultExecutionContext
 
 from persistence.engine.database import Database
-
-_SELECT_INITIALLY_IMMEDIATE = """
-    SELECT DISTINCT format('%s.%I', connamespace::regnamespace, conname) FROM pg_constraint
-    WHERE condeferrable AND NOT condeferred AND has_schema_privilege(connamespace, 'USAGE')
-"""
+from persistence.held.engines import is_held
+from persistence.held.hold import current_hold
+from persistence.held.transactions import CHECK_DEFERRED_CONSTRAINTS
 
 
 @contextmanager
@@ -33,6 +31,12 @@ def open_sandbox(database: Database) -> Iterator[Sandbox]:
             yield sandbox
 
 
+def is_inside_sandbox(engine: sa.Engine, url: sa.URL) -> bool:
+    """Tell whether the sandbox of the database with this URL would take an engine's connections."""
+    has_same_driver = engine.driver == url.get_driver_name()
+    return has_same_driver and engine.url.set(drivername=url.drivername) == url
+
+
 @contextmanager
 def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     pool = sa.NullPool(partial(_NestedConnection, sandbox))
@@ -41,7 +45,7 @@ def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     initialized = WeakSet[sa.Engine]()
 
     def connect_inside(engine: sa.Engine) -> sa.PoolProxiedConnection:
-        if engine.url != url:
+        if is_held(engine) or not is_inside_sandbox(engine, url):
             return connect(engine)
         if engine not in initialized:  # A dialect learns about the server from a real connection.
             with patch.object(DefaultExecutionContext, "create_cursor", create_cursor):
@@ -52,7 +56,7 @@ def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     def create_cursor_inside(context: DefaultExecutionContext) -> Any:
         connection = context.root_connection
         is_inside = isinstance(connection.connection.dbapi_connection, _NestedConnection)
-        if not is_inside and connection.engine.url == url:
+        if not (is_inside or current_hold()) and is_inside_sandbox(connection.engine, url):
             raise RuntimeError(
                 "This session or connection was opened before `explore`, so it would not see the"
                 " steps. Close it first, or open another one inside `check`."
@@ -77,12 +81,8 @@ class Sandbox:
         self._session = session
         self.transactions: list[str] = []
         self._numbers = count()
-        self._initially_immediate: list[str] = []  # the names of deferrable constraints
         if isinstance(session, sqlite3.Connection):
             session.execute("BEGIN IMMEDIATE")
-        else:
-            rows = session.execute(_SELECT_INITIALLY_IMMEDIATE)
-            self._initially_immediate = [name for (name,) in rows]
 
     @property
     def session(self) -> Any:
@@ -137,12 +137,7 @@ class Sandbox:
             if self.session.execute("PRAGMA foreign_key_check").fetchall():
                 raise sqlite3.IntegrityError("FOREIGN KEY constraint failed")
             return
-        # The first statement checks. The others give each constraint its initial mode back.
-        self.session.execute("SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED")
-        if self._initially_immediate:
-            self.session.execute(
-                f"SET CONSTRAINTS {', '.join(self._initially_immediate)} IMMEDIATE"
-            )
+        self.session.execute(CHECK_DEFERRED_CONSTRAINTS)
 
 
 class _NestedConnection:
@@ -153,6 +148,12 @@ class _NestedConnection:
     def __init__(self, sandbox: Sandbox) -> None:
         self._sandbox = sandbox
         self._savepoint = ""
+        if isinstance(sandbox.session, sqlite3.Connection):
+            self.isolation_level = ""  # sqlite3's default
+
+    @property
+    def in_transaction(self) -> bool:
+        return self._savepoint in self._sandbox.transactions
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._sandbox.session, name)
@@ -166,15 +167,15 @@ class _NestedConnection:
         return session.cursor(*arguments, **options)
 
     def begin(self) -> None:
-        if self._savepoint not in self._sandbox.transactions:
+        if not self.in_transaction:
             self._savepoint = self._sandbox.begin()
 
     def commit(self) -> None:
-        if self._savepoint in self._sandbox.transactions:
+        if self.in_transaction:
             self._sandbox.commit(self._savepoint)
 
     def rollback(self) -> None:
-        if self._savepoint in self._sandbox.transactions:
+        if self.in_transaction:
             self._sandbox.roll_back(self._savepoint)
 
     close = rollback

@@ -94,7 +94,7 @@ class UnitOfWork:
             TypeError: `table` is neither, or a value is an SQL expression.
             ValueError: The table has no column for a value.
         """
-        self._batch.session.insert_later(table, values)
+        self._batch.insert(table, values)
 
 
 def create_repository(

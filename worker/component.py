@@ -8,7 +8,10 @@ from uuid import UUID
 from domain import QueryHandler
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CancelCommand, Command
+from persistence.application import create_hold
 from persistence.batches.batch import Batch
+from persistence.batches.service_batch import ServiceBatch
+from persistence.engine.attendant import Watch
 from persistence.engine.database import Database
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
@@ -17,7 +20,7 @@ from worker.amqp import permissions
 from worker.definition.aggregate import Aggregate
 from worker.definition.component import ComponentDefinition, as_definition
 from worker.definition.entry import Entry
-from worker.definition.service import ONLY_KEY, describe_missing_view
+from worker.definition.service import ONLY_KEY, Service, ServiceHandler, describe_missing_view
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.project import wrong_component_hint
 from worker.runtime.tracing import Tracing
@@ -196,10 +199,26 @@ class Component:
     def handlers(
         self, batch: Batch, heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat
     ) -> dispatch.Dispatcher:
-        """Create the handlers of all entries for a batch, with their dependencies and listeners."""
+        """Create the aggregates' handlers for a batch, with their dependencies and listeners."""
         return dispatch.Dispatcher(
-            self.entries, self.aggregate_by_command, self.settings, batch, heartbeat
+            self.aggregates, self.aggregate_by_command, self.settings, batch, heartbeat
         )
+
+    def open_service_batch(self, service: Service, watch: Watch | None = None) -> ServiceBatch:
+        """Create a transaction on the connection of an application service, likewise."""
+        watch = watch or Watch(self.settings.database_deadline / 3)
+        hold = create_hold(service.database, self.database, watch)
+        return ServiceBatch(hold, self.settings.component_name)
+
+    def service_handler(self, service: Service, batch: ServiceBatch) -> ServiceHandler:
+        """Create the handler of an application service for one command, with its dependencies."""
+        return service.create_handler(batch, service.call_factory(batch, self.settings))
+
+    def check_service_connections(self) -> None:
+        """Check that each application service reaches our tables. Raises `PersistenceError`."""
+        for service in self.definition.services:
+            with self.open_service_batch(service) as batch, batch.hold.running():
+                batch.hold.connection.open()
 
     def read_database(self) -> Database:
         """Create a read-only connection pool for `READ_DATABASE_URL`.

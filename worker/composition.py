@@ -7,6 +7,7 @@ from uuid import UUID
 import schemas.builtin
 from domain.messages import Command
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
+from persistence.application import find_hook_of_sessionmaker
 from persistence.engine import errors
 from persistence.unit_of_work import UnitOfWork
 from schemas.catalogue import SchemaCatalogue
@@ -111,10 +112,11 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     check_subscription_settings(definition.subscriptions, settings)
     if settings.shard_keys:
         check_subscriptions_of_shard(definition.subscriptions, definition.publication_exchanges)
-    if definition.services and not settings.keeps_order:
+    if not settings.keeps_order and any(service.has_order for service in definition.services):
         raise SettingsError(
-            "SERVICES needs SINGLE_ACTIVE_CONSUMER=true, because parallel consumers would deadlock"
-            " on the application's rows. To use several processes, see docs/how-to/shards.md."
+            "SERVICES needs SINGLE_ACTIVE_CONSUMER=true, because parallel consumers keep no order."
+            ' If none is needed, set each `key` to "command_id". Otherwise use several processes as'
+            " in docs/how-to/shards.md."
         )
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     for entry in entries:
@@ -133,17 +135,46 @@ def _try_factories(component: Component) -> None:
     try:
         with component.open_batch() as batch, errors.translate_errors_of_our_database():
             unit = UnitOfWork(batch)
-            for entry in component.entries:
+            for entry in component.aggregates:
                 factory = entry.dependencies
                 check_handler_dependencies(
                     entry, factory(unit, component.settings) if factory else {}
                 )
         with component.open_batch() as batch:
             component.handlers(batch)
+        for service in component.definition.services:
+            _try_service_factory(component, service)
     except errors.AmbiguousDatabaseError, errors.SchemaUnavailable:
         raise  # Waiting does not bring a missing table or privilege.
-    except (errors.TransactionConflict, errors.DatabaseUnavailable) as error:
+    except (errors.TransactionConflict, errors.DatabaseUnavailable, errors.CommandLocked) as error:
         log.warning("a factory cannot use the database now", error=str(error))
+
+
+def _try_service_factory(component: Component, service: Service) -> None:
+    try:
+        with component.open_service_batch(service) as batch, batch.hold.running():
+            dependencies = service.call_factory(batch, component.settings)
+            check_handler_dependencies(service, dependencies)
+            service.create_handler(batch, dependencies)
+    except errors.CommandRefused as error:
+        raise errors.StatementRefused(f"The factory of {service.name}: {error}") from None
+
+
+def check_service_databases(component: Component) -> None:
+    """Check, at the start of a consumer, how the application services reach their tables.
+
+    Raises:
+        SettingsError: A service would miss the hooks of the application's sessions.
+        PersistenceError: Its database is not ours, forbids our tables, or is away.
+    """
+    plain = [each.name for each in component.definition.services if each.database is None]
+    if plain and (hook := find_hook_of_sessionmaker()):
+        raise SettingsError(
+            f"SERVICES: a sessionmaker has a hook for {hook}, which {plain[0]} would miss. Pass"
+            " that sessionmaker as `database=` of the `Service`. For sessions without its hooks,"
+            " pass the engine."
+        )
+    component.check_service_connections()
 
 
 def check_aggregate_classes(settings: Settings) -> None:

@@ -18,13 +18,12 @@ from persistence.engine.errors import LockTimeout, SegmentRefused, translate_err
 from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate
 from worker.definition.entry import AggregateKindAndId, Entry
-from worker.definition.service import Service, ServiceHandler
 from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
 Heartbeat = Callable[[], None]
-Handler = CommandHandler[Any] | ServiceHandler
+Handler = CommandHandler[Any]
 ListenerFactory = Callable[[UnitOfWork], Listener]
 
 MAX_LISTENER_ROUNDS = 10  # of events that listeners save in answer to each other
@@ -45,7 +44,7 @@ class Dispatcher:
 
     def __init__(
         self,
-        entries: Collection[Entry],
+        entries: Collection[Aggregate],
         aggregate_by_command: Mapping[type[Command], Entry],
         settings: Settings,
         batch: Batch,
@@ -57,7 +56,7 @@ class Dispatcher:
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
         self._entries = entries
-        self._aggregates = {each.name: each for each in entries if isinstance(each, Aggregate)}
+        self._aggregates = {each.name: each for each in entries}
         self._settings = settings
         self._replacements = replacements or {}
         self._has_listeners = any(entry.listeners for entry in entries)
@@ -66,6 +65,11 @@ class Dispatcher:
         self._enter_segment()
         with translate_errors_of_our_database():
             self._call_all_factories()
+
+    @classmethod
+    def without_handlers(cls, settings: Settings, batch: Batch) -> Dispatcher:
+        """Create one for commands of application services, which have no aggregate."""
+        return cls((), {}, settings, batch, noop_heartbeat)
 
     def _enter_segment(self) -> None:
         # A new object, because a project may cache what it has loaded by its unit of work. An
@@ -108,7 +112,7 @@ class Dispatcher:
     def prepare(self, command: Command | None) -> None:
         """Create what a command needs, before it begins. May raise `SegmentRefused`."""
         aggregate = self._aggregate_by_command.get(type(command)) if command else None
-        if aggregate is None:
+        if aggregate is None or aggregate.name not in self._aggregates:
             return
         if aggregate.name not in self._handlers:
             with _calling_factories_again():
@@ -166,8 +170,6 @@ class Dispatcher:
         return self._handlers[entry.name]
 
     def _create_handler(self, entry: Entry) -> Handler:
-        if isinstance(entry, Service):
-            return entry.create_handler(self._batch, self._dependencies_of(entry))
         repository = self._repository(entry.name)
         handler: CommandHandler[Any] = entry.handler(repository, **self._dependencies_of(entry))
         if self._has_listeners and entry.handler.commands():

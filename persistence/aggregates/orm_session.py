@@ -164,8 +164,7 @@ class UnitOfWorkSession(Session):
         if self._connection_in_use is None:
             self._connection_in_use = self.shared_transaction.connection
             self.shared_transaction.intercept_statements(self._run_statement)
-            if not self.shared_transaction.is_watched:  # An application service has its own guards.
-                self.guard.guard_methods()
+            self.guard.guard_methods()
         return self._connection_in_use
 
     def get(self, *arguments: Any, **options: Any) -> Any:

@@ -1,20 +1,22 @@
 """A batch: one transaction for many commands, with its locks, inbox, outbox and commit."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
 from datetime import datetime
 from functools import partial
+from typing import Any, Self
 from uuid import UUID
 
 from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError
+from sqlalchemy.orm import Session
 
 from domain.context import CommandContext
 from persistence.batches.proof.catalogue import Catalogue
-from persistence.batches.segment import ProjectSession, Segment
+from persistence.batches.segment import Segment
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
-from persistence.engine.bulk import TableRows, WriteStatement, plan_writes
+from persistence.engine.bulk import Notification, TableRows, WriteStatement, plan_writes
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_write_errors
 from persistence.inbox.store import Inbox
@@ -42,6 +44,7 @@ class Batch(AbstractContextManager["Batch"]):
         component: The name of the component, which marks its rows in the shared tables.
         alive: A heartbeat that is called before each write, because each may be slow. It may raise
             to abort the transaction.
+        transaction: The transaction to use, instead of one on a connection of the database.
 
     Attributes:
         segment: The current segment. All earlier ones are written.
@@ -50,12 +53,16 @@ class Batch(AbstractContextManager["Batch"]):
     """
 
     def __init__(
-        self, database: Database, component: str, alive: Callable[[], None] = lambda: None
+        self,
+        database: Database,
+        component: str,
+        alive: Callable[[], None] = lambda: None,
+        transaction: Transaction | None = None,
     ) -> None:
         self._database = database
         self._component_name = component
         self._alive = alive
-        self.transaction = Transaction(database)
+        self.transaction = transaction or Transaction(database)
         self.segment = Segment(self.transaction, component, alive)
         self._time: datetime | None = None
         self._is_written = False
@@ -72,6 +79,9 @@ class Batch(AbstractContextManager["Batch"]):
         self.tasks = TaskRows(self.transaction, component)
         self.dead_letters = DeadLetterStore(self.transaction, component)
 
+    def __enter__(self) -> Self:
+        return self
+
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         try:
             with translate_driver_errors():
@@ -83,10 +93,32 @@ class Batch(AbstractContextManager["Batch"]):
                 raise
 
     @property
-    def session(self) -> ProjectSession:
+    def session(self) -> Session:
         """The session of the current segment."""
         self.session_request_count += 1
-        return self.segment.project_session
+        return self.segment.session
+
+    def insert(self, table: Any, values: Mapping[str, Any]) -> None:
+        """Add a row of `UnitOfWork.insert`."""
+        self.session_request_count += 1
+        self.segment.session.insert_later(table, values)
+
+    @property
+    def notifications(self) -> list[Notification]:
+        """What wakes the processes for which this batch has work."""
+        notifications = self.outbox.notifications + self.waiting.notifications
+        return notifications + self.publications.notifications
+
+    @property
+    def pending_writes(self) -> list[WriteStatement | TableRows]:
+        """The changes of the inbox, the outbox, waiting commands and dead letters."""
+        buffers = (self.inbox, self.outbox, self.publications, self.waiting, self.dead_letters)
+        return [
+            self.inbox.pending_updates,
+            *self.waiting.changes,
+            *[buffer.pending_inserts for buffer in buffers],
+            self.inbox.pending_subjects,
+        ]
 
     @property
     def needed_savepoints(self) -> bool:
@@ -129,13 +161,13 @@ class Batch(AbstractContextManager["Batch"]):
         self._catalogue = catalogue
         self.segment.require_proofs(catalogue)
 
-    def begin_next_segment(self, kind: type[Segment]) -> None:
+    def begin_next_segment(self) -> None:
         """Write the current segment, and replace it by one that has nothing in memory."""
         self.segment.write()
         self.segment.check_versions()
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
-            self.segment = self.segment.hand_over(self._refuse_earlier_segment, kind)
+            self.segment = self.segment.hand_over(self._refuse_earlier_segment)
         if self._catalogue:
             self.segment.require_proofs(self._catalogue)
 
@@ -175,16 +207,8 @@ class Batch(AbstractContextManager["Batch"]):
 
     def _write_buffers(self, small_write: TableRows | None) -> None:
         """Write the inbox, the outbox, waiting commands and dead letters, and `small_write`."""
-        buffers = (self.inbox, self.outbox, self.publications, self.waiting, self.dead_letters)
-        inserts = [buffer.pending_inserts for buffer in buffers]
-        notifications = self.outbox.notifications + self.waiting.notifications
-        notifications += self.publications.notifications
-        writes: list[WriteStatement | TableRows] = [
-            self.inbox.pending_updates,
-            *self.waiting.changes,
-            *inserts,
-            self.inbox.pending_subjects,
-        ]
+        notifications = self.notifications
+        writes = self.pending_writes
         if small_write:
             for step in plan_writes(self.transaction, [small_write, *writes], notifications):
                 self._run_write_step(partial(self._run_combined_write, step, small_write.table))

@@ -32,13 +32,10 @@ from persistence.aggregates.stray_attributes import watch_dto_and_parts
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.proof.proof import Proof
-from persistence.batches.service_session import ServiceSession
 from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_error_if_from_our_database, translate_write_errors
-
-ProjectSession = UnitOfWorkSession | ServiceSession
 
 _CHANGED_BY_SESSION = (
     "A command that failed or changed nothing may have written through the session. Write only"
@@ -141,9 +138,8 @@ class Segment:
         return self._session
 
     @property
-    def project_session(self) -> ProjectSession:
-        """The session that a project gets from its unit of work."""
-        return self.session
+    def has_saved_aggregate(self) -> bool:
+        return any(entry.is_saved for each in self._identity_maps for entry in each.touched)
 
     def identity_map(
         self, dto_class: type[D], name: str, *, removable: bool = False
@@ -294,7 +290,7 @@ class Segment:
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
         self._refuse_load_for_earlier_object(error)
-        refusal = refusal_or_raise(error)
+        refusal = _refusal_or_raise(error)
         if refusal and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if reason := self._why_memory_cannot_undo():
@@ -358,7 +354,7 @@ class Segment:
     def _follow_rollback(self, error: Exception) -> None:
         """Undo a command in memory too, and raise if the database was the cause."""
         self._refuse_load_for_earlier_object(error)
-        refusal = refusal_or_raise(error)
+        refusal = _refusal_or_raise(error)
         if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
             reason = f"A statement has raised {type(error).__name__}."
             raise refusal or errors.StatementRefused(reason) from None
@@ -430,7 +426,7 @@ class Segment:
                 if problem:
                     raise error_class(problem)
 
-    def hand_over(self, refuse_use: Callable[[], None], kind: type[Segment]) -> Segment:
+    def hand_over(self, refuse_use: Callable[[], None]) -> Segment:
         """Close this written segment, and return the next one of its transaction."""
         if self._session:
             self._earlier_objects += self._session.identity_map.all_states()
@@ -444,7 +440,7 @@ class Segment:
                 )
         for identity_map in self._identity_maps:
             identity_map.retire(refuse_use)
-        return kind(self._transaction, self._component_name, self._alive, previous=self)
+        return Segment(self._transaction, self._component_name, self._alive, previous=self)
 
     def close(self) -> None:
         """Drop all that was loaded, so that a reference cycle cannot keep it in memory."""
@@ -477,7 +473,7 @@ class _Command(AbstractContextManager[None]):
             self._undo(error)
 
 
-def refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
+def _refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
     """Return the database's refusal of a command's writes, or None for a non-database error.
 
     Raises:

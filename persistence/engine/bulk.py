@@ -23,6 +23,13 @@ from persistence.engine.value_checks import check_rows_before_storing
 
 MIN_ROWS_FOR_COPY = 100  # COPY needs more round trips, and is faster only from this many rows.
 
+# The application, or the code of its command, may have turned that off.
+_WAIT_FOR_DISK = sa.literal_column(
+    "CASE WHEN current_setting('synchronous_commit') <> 'remote_apply'"
+    " THEN set_config('synchronous_commit', 'on', true) END",
+    sa.Text,
+).label("durability")
+
 RowValues = dict[str, Any]  # values by the keys of their columns
 
 ReturningStatement = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
@@ -220,7 +227,7 @@ def plan_writes(
         elif not write.rows:
             continue
         elif (
-            len(write.rows) < MIN_ROWS_FOR_COPY
+            (len(write.rows) < MIN_ROWS_FOR_COPY or transaction.is_borrowed)
             and transaction.is_postgresql
             and row_encoding.can_send_rows_as_json(write.table)
         ):
@@ -254,7 +261,9 @@ def _execute_writes_combined_if_possible(
         for change in changes:
             parameters |= change.parameters
         statements = tuple(change.statement for change in changes)
-        combined = _combine_statements_as_ctes(statements, len(notifications))
+        combined = _combine_statements_as_ctes(
+            statements, len(notifications), transaction.is_borrowed
+        )
         row = transaction.execute(combined, parameters).one()
         for change, returned_values in zip(changes, row, strict=False):
             change.on_result(returned_values or [])
@@ -262,7 +271,7 @@ def _execute_writes_combined_if_possible(
 
 @lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
 def _combine_statements_as_ctes(
-    statements: tuple[ReturningStatement, ...], notification_count: int
+    statements: tuple[ReturningStatement, ...], notification_count: int, is_borrowed: bool
 ) -> sa.Select[Any]:
     """Build a SELECT that runs each statement as a CTE, and returns an array for each."""
     ctes = [statement.cte(f"part_{number}") for number, statement in enumerate(statements)]
@@ -271,6 +280,8 @@ def _combine_statements_as_ctes(
         channel = sa.bindparam(f"channel_{number}", type_=sa.Text)
         payload = sa.bindparam(f"payload_{number}", type_=sa.Text)
         columns.append(sa.func.pg_notify(channel, payload))
+    if is_borrowed:
+        columns.append(_WAIT_FOR_DISK)
     return sa.select(*columns)
 
 

@@ -57,8 +57,7 @@ class CommitGuard:
     @contextmanager
     def protecting_savepoint(self) -> Iterator[None]:
         """Keep the current savepoint, which undoes a command, from being ended in a block."""
-        if not self._transaction.is_watched:  # An application service has its own guards.
-            self._protected_savepoint = self._transaction.connection.get_nested_transaction()
+        self._protected_savepoint = self._transaction.connection.get_nested_transaction()
         try:
             yield
         finally:

@@ -42,3 +42,12 @@ def split_statements(sql: str) -> list[str]:
     if ";" not in sql and "--" not in sql and "/*" not in sql:
         return [sql]
     return _COMMENT_OR_QUOTE_PATTERN.sub(" ", sql).split(";")
+
+
+def bare_words(sql: str) -> str:
+    """Return a text in lower case, without comments and literals. A quoted name is one word."""
+
+    def replace(match: re.Match[str]) -> str:
+        return re.sub(r"\W", "_", match[0][1:-1]) if match[0].startswith('"') else " "
+
+    return _COMMENT_OR_QUOTE_PATTERN.sub(replace, sql).lower()

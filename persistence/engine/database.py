@@ -5,11 +5,11 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from datetime import UTC, datetime, timedelta
-from functools import partial
+from functools import cached_property, partial
 from math import inf
 from pathlib import Path
 from time import monotonic, time
-from typing import Any, Protocol, cast
+from typing import Any, cast
 
 import psycopg
 import sqlalchemy as sa
@@ -17,6 +17,7 @@ import sqlalchemy as sa
 from persistence.columns.sqlite_compiler import UnitCompiler
 from persistence.config.environment import parse_database_url, reload_url_if_from_file
 from persistence.engine import errors, sessions
+from persistence.engine.attendant import Attendant, Watch
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
 from persistence.engine.own_schema import OwnSchema, foreign_metadata
@@ -82,6 +83,7 @@ class Database(AbstractContextManager["Database"]):
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self.schema = schema if self.is_postgresql else None
         self._deadline = deadline
+        self.attendant = Attendant(self._connect, deadline or inf)
         self._folder = _working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
         self._is_read_only = read_only
@@ -104,7 +106,9 @@ class Database(AbstractContextManager["Database"]):
         )
         enable_quoting_of_reserved_words(self.engine.dialect)
         _send_savepoints_as_text(self.engine.dialect)
-        self._own_schema = OwnSchema(self.engine, self.schema) if self.schema else None
+        self._own_schema = OwnSchema(self.schema) if self.schema else None
+        if self._own_schema:
+            self._own_schema.apply_to(self.engine)
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
@@ -128,6 +132,17 @@ class Database(AbstractContextManager["Database"]):
         # SQLAlchemy's own caches keep over a hundred old engines alive, with their statements.
         self.engine.clear_compiled_cache()
 
+    @cached_property
+    def plain_engine(self) -> sa.Engine:
+        """An engine with none of our settings, for an application service that names none."""
+        engine = sa.create_engine(self.url, creator=self._connect_plainly, poolclass=_ForkSafePool)
+        enable_quoting_of_reserved_words(engine.dialect)
+        if self._own_schema:
+            self._own_schema.apply_to(engine)
+        if not self.is_postgresql:
+            engine.dialect.statement_compiler = UnitCompiler
+        return engine
+
     def autocommit_connection(self) -> sa.Connection:
         """Return a connection that commits each statement at once."""
         option = {"isolation_level": "AUTOCOMMIT"} if self.is_postgresql else {"begin": False}
@@ -143,6 +158,8 @@ class Database(AbstractContextManager["Database"]):
     def dispose(self) -> None:
         """Close the pooled connections. The next use opens a new one."""
         self.engine.dispose()
+        if "plain_engine" in vars(self):
+            self.plain_engine.dispose()
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
         """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
@@ -268,10 +285,6 @@ class Database(AbstractContextManager["Database"]):
             return
         error.is_from_own_database = True  # type: ignore[attr-defined]  # our mark on a library's error
         error_class = errors.classify_database_error(error)
-        if context.connection and (watcher := _watcher_of(context.connection)):
-            watcher.note_error(cast(Exception, context.original_exception))
-            if watcher.lock_error is context.original_exception:  # perhaps by our own cancellation
-                error_class = errors.LockTimeout
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
@@ -307,25 +320,41 @@ class Database(AbstractContextManager["Database"]):
     def open_session(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
         """Open and configure a driver connection outside the pool. The caller closes it."""
         self._clock_synced_at = -inf  # After a failover, this is another server's clock.
+        return self._connect()
+
+    def _connect(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
         if not self.is_postgresql:
             return sessions.open_sqlite(_resolve_paths(self.url, self._folder), self._deadline)
+        # An application's triggers and defaults must get the local time that they always get.
+        keeps_time_zone = bool(foreign_metadata) and self._deadline is not None
+        session = sessions.open_postgresql(
+            self._current_url(), self._deadline, self._lock_timeout, keeps_time_zone=keeps_time_zone
+        )
+        return self._enter_schema(session)
+
+    def _connect_plainly(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
+        if not self.is_postgresql:
+            session = self._connect()
+            session.isolation_level = ""  # type: ignore[assignment]  # sqlite3's default
+            return session
+        return self._enter_schema(
+            sessions.open_plain_postgresql(self._current_url(), self._deadline)
+        )
+
+    def _current_url(self) -> sa.URL:
         try:
             url = parse_database_url(reload_url_if_from_file(self.configured_url))
         except ValueError as error:
             raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
             raise sessions.UrlUnavailable(_DATABASE_KIND_CHANGED_MESSAGE)
-        url = _resolve_paths(url, self._folder)
-        is_migration = self._deadline is None
-        # An application's triggers and defaults must get the local time that they always get.
-        keeps_time_zone = bool(foreign_metadata) and not is_migration
-        session = sessions.open_postgresql(
-            url, self._deadline, self._lock_timeout, keeps_time_zone=keeps_time_zone
-        )
+        return _resolve_paths(url, self._folder)
+
+    def _enter_schema(self, session: sessions.PostgresConnection) -> sessions.PostgresConnection:
         with ExitStack() as close_on_error:
             close_on_error.callback(session.close)
             if self._own_schema:
-                self._own_schema.enter(session, is_migration=is_migration)
+                self._own_schema.enter(session, is_migration=self._deadline is None)
             close_on_error.pop_all()
         return session
 
@@ -363,6 +392,11 @@ class _ForkSafePool(sa.QueuePool):
             super().dispose()
         elif process_id in self._pools_of_forks:
             self._pools_of_forks[process_id].dispose()
+
+
+def is_own_engine(engine: sa.Engine) -> bool:
+    """Tell whether an engine is that of some `Database`."""
+    return isinstance(engine.pool, _ForkSafePool)
 
 
 def _avoid_sorting(connection: Any, record: object) -> None:
@@ -422,42 +456,25 @@ def _send_savepoints_as_text(dialect: Any) -> None:
 
 
 def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any) -> bool:
-    """Pass a statement to its connection's watcher and interceptor. False if it has not run."""
+    """Pass a statement to its connection's interceptor. False if it has not run."""
     context = rest[-1]
     if not context:
         return False
-    options = context.root_connection.get_execution_options()
-    if watcher := options.get("watcher"):
-        watcher.before_statement(sql)
-    interceptor = options.get("interceptor")
+    interceptor = context.root_connection.get_execution_options().get("interceptor")
     if not interceptor:
         return False
     interceptor(sql, context, partial(getattr(context.dialect, method_name), cursor, sql, *rest))
     return True
 
 
-class Watcher(Protocol):
-    """Sees the statements of a transaction, and the errors of the driver.
+class Transaction(AbstractContextManager["Transaction"]):
+    """A database transaction that takes a connection and begins at its first statement.
 
     Attributes:
-        lock_error: The latest error that has ended a wait for a lock.
+        is_borrowed: It is an application's, with any driver and any settings.
     """
 
-    lock_error: Exception | None
-
-    def before_statement(self, sql: str) -> None:
-        """Take a statement of SQLAlchemy. An exception keeps it from running."""
-
-    def note_error(self, error: Exception) -> None:
-        """Take an error, perhaps twice, before it is raised."""
-
-
-def _watcher_of(connection: sa.Connection) -> Watcher | None:
-    return connection.get_execution_options().get("watcher")
-
-
-class Transaction(AbstractContextManager["Transaction"]):
-    """A database transaction that takes a connection and begins at its first statement."""
+    is_borrowed = False
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -465,6 +482,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         self._connection: sa.Connection | None = None
         self._root: sa.RootTransaction | None = None
         self._guards: ExitStack | None = None
+        self._watch: Watch | None = None
 
     def __exit__(self, *error: object) -> None:
         self.close()
@@ -472,9 +490,12 @@ class Transaction(AbstractContextManager["Transaction"]):
     @property
     def connection(self) -> sa.Connection:
         if self._connection is None:
-            self._connection = self.database.engine.connect()
+            self._connection = self._connect()
             self._root = self._connection.begin()
         return self._connection
+
+    def _connect(self) -> sa.Connection:
+        return self.database.engine.connect()
 
     @property
     def was_ended(self) -> bool:
@@ -502,37 +523,9 @@ class Transaction(AbstractContextManager["Transaction"]):
             self._guards.close()
 
     @property
-    def is_watched(self) -> bool:
-        return _watcher_of(self.connection) is not None
-
-    @contextmanager
-    def watched_by(self, watcher: Watcher) -> Iterator[None]:
-        driver = self.driver  # The block may lose the connection.
-        self.connection.execution_options(watcher=watcher)
-        if self.is_postgresql:
-            driver.report_errors_to(watcher.note_error)
-        try:
-            yield
-        finally:
-            self.connection.execution_options(watcher=None)
-            if self.is_postgresql:
-                driver.report_errors_to(None)
-
-    @property
     def driver(self) -> Any:
         """The connection of psycopg or sqlite3."""
         return self.connection.connection.driver_connection
-
-    @property
-    def is_usable(self) -> bool:
-        """Whether it is open. On PostgreSQL, it is not usable between an error and its rollback."""
-        if self.connection.invalidated or self.was_ended:
-            return False
-        if self.is_postgresql:
-            return bool(
-                self.driver.pgconn.transaction_status == psycopg.pq.TransactionStatus.INTRANS
-            )
-        return bool(self.driver.in_transaction)
 
     def execute(self, statement: sa.Executable, values: Any = None) -> Any:
         try:
@@ -558,15 +551,48 @@ class Transaction(AbstractContextManager["Transaction"]):
         with translate_driver_errors(), self.driver.joining_begin():
             return self.connection.execute(query, values).all()
 
+    @contextmanager
+    def without_begin(self) -> Iterator[None]:
+        """Let the reads of a block begin no transaction on PostgreSQL, unless one is open."""
+        with translate_driver_errors():
+            driver = self.driver
+        if not (self.is_postgresql and driver.is_idle) or driver.is_shared:
+            yield
+            return
+        driver.autocommit = True
+        try:
+            yield
+        finally:
+            if driver.is_idle:  # Otherwise it is broken, and the pool replaces it.
+                driver.autocommit = False
+
     def set_lock_timeout(self, seconds: float) -> None:
-        """Limit each further wait for a row or a table. Do nothing on SQLite."""
+        """Limit each further wait for a row or a table of ours. Do nothing on SQLite."""
         if self.is_postgresql:
             with translate_driver_errors(), self.driver.joining_begin():
                 self.connection.exec_driver_sql(f"SET LOCAL lock_timeout = {int(seconds * 1000)}")
             self.driver.note_short_lock_timeout()
 
+    def limit_lock_waits(self, seconds: float) -> None:
+        """Do the same where an application's triggers can run, which may swallow a timeout."""
+        if self._watch:
+            self._watch.patience = seconds
+        elif self.is_postgresql:
+            self.set_lock_timeout(0)
+            driver = self.driver
+            self._watch = driver.watch = Watch(seconds, driver=driver, pid=driver.server_pid)
+            self.database.attendant.add(self._watch)
+
+    def _end_watch(self) -> None:
+        if self._watch:
+            self.database.attendant.remove(self._watch)
+            self._watch.driver.watch = None
+            self._watch = None
+
     def commit(self) -> None:
         self._lift_guards()
+        if self._watch and self._watch.is_cancelled:  # The project's code has caught that.
+            raise errors.LockTimeout(f"LockNotAvailable: {errors.LOCK_WAIT_CANCELLED}")
         try:
             self.connection.commit()
         # After a deferred constraint has failed, SQLite keeps the transaction open.
@@ -577,6 +603,7 @@ class Transaction(AbstractContextManager["Transaction"]):
     def close(self) -> None:
         """Roll back uncommitted work and release the connection. Discard it if that fails."""
         self._lift_guards()
+        self._end_watch()
         connection = self._connection
         self._connection = None
         self._root = None

@@ -84,7 +84,9 @@ def require_own_session(connection: sa.Connection) -> int:
         UnsuitableDatabase: The connection gets another session, or another connection gets its own.
     """
     own: Any = connection.connection.driver_connection
-    if own.is_shared or poolers.is_shared(own):  # The pooler's mode may have changed since.
+    if own.is_shared or poolers.is_shared(
+        own, poolers.pin_session(own)
+    ):  # The mode may have changed.
         connection.invalidate()  # A new connection notices when the mode is corrected.
         raise poolers.shared_session_error()
     return poolers.read_session_id(own)

@@ -3,7 +3,6 @@
 Code outside `persistence` never sees an exception of SQLAlchemy, psycopg or sqlite3.
 """
 
-import re
 import signal
 import sqlite3
 from collections.abc import Iterator
@@ -63,6 +62,10 @@ class AmbiguousDatabaseError(DatabaseUnavailable):
 
     Examples are a missing privilege, table or function.
     """
+
+
+class ConnectionSpoilt(DatabaseUnavailable):
+    """The connection of a service's command has failed. The second time, it is to blame."""
 
 
 class SchemaUnavailable(ErrorWithRemedy, DatabaseUnavailable):
@@ -134,18 +137,15 @@ class CommandRefused(Exception):
         super().__init__(str(refusal))
         self.server_message = refusal.server_message
         self.place = refusal.place
+        self.is_of_values = isinstance(refusal, StatementRefused | ConcurrentWrite)
 
 
 class CommandLocked(Exception):
-    """The SQL of an application service has met a lock. Only that command was rolled back.
+    """The SQL of an application service has met a lock, and its transaction was rolled back."""
 
-    Attributes:
-        row_version: What `awaited_row_version` says.
-    """
 
-    def __init__(self, row_version: str | None) -> None:
-        super().__init__("Its SQL has met a lock of another transaction.")
-        self.row_version = row_version
+class NotReproducible(RuntimeError):
+    """An application service has used its database in a way that one transaction cannot."""
 
 
 class MappingError(Exception):
@@ -163,6 +163,8 @@ class SchemaOutdated(UnsuitableDatabase):
 class MigrationMissing(UnsuitableDatabase):
     """The code defines tables or columns that no migration creates."""
 
+
+LOCK_WAIT_CANCELLED = "another transaction has held a lock for too long"
 
 # The database works, but a query has taken too long, or has waited for a lock in vain.
 SLOW_QUERY_ERRORS = (StatementTimeout, TransactionConflict)
@@ -205,7 +207,6 @@ _SQLITE_UTF8_ERROR_MESSAGE_PREFIX = (
 _PLPGSQL_RAISE_SOURCE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
 _TIMEOUT_SOURCE_FUNCTION = "ProcessInterrupts"
-_ROW_PLACE_PATTERN = re.compile(r"\(\d+,\d+\)")  # its page and its line, in any language
 
 _METRIC_LABEL_BY_ERROR_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "storage-unavailable",
@@ -256,7 +257,7 @@ _HINT_BY_ERROR_TEXT = {
     "requires a valid client certificate": "set sslcert and sslkey in the URL",
     "alert unknown ca": "the server does not accept the client certificate in sslcert",
     "permission denied for schema": "migrations need GRANT CREATE ON SCHEMA for their user",
-    "row-level security": "our role needs BYPASSRLS, or the table no row-level security",
+    "affected by row-level": "our role needs BYPASSRLS, or the table no row-level security",
     "no schema has been selected": "search_path must name one that exists",
     "no encryption": "it may want TLS, sslmode=verify-full",
     "statement pooling mode": "the pooler needs pool_mode = session",
@@ -343,18 +344,16 @@ def is_write_to_read_only(error: BaseException) -> bool:
 
 def is_lock_timeout_or_deadlock(error: BaseException) -> bool:
     """Tell whether a driver's error has ended a wait for a lock. That of NOWAIT has not."""
-    code = _database_error_code(error)
+    code = code_of_database(error)
     source_function = _postgresql_error_field(error, "source_function")
     return code == "40P01" or (code == "55P03" and source_function == _TIMEOUT_SOURCE_FUNCTION)
 
 
-def awaited_row_version(error: BaseException) -> str | None:
-    """Return a text that stays the same until the row of a lock timeout is updated.
-
-    It is None if the lock was no row's, or if others were ahead in the queue for the row.
-    """
-    innermost, _, _ = (_postgresql_error_field(error, "context") or "").partition("\n")
-    return innermost if _ROW_PLACE_PATTERN.search(innermost) else None
+def code_of_database(error: BaseException) -> str:
+    """Return the code of a driver's error. It is empty if a stored function has chosen it."""
+    if _postgresql_error_field(error, "source_function") == _PLPGSQL_RAISE_SOURCE_FUNCTION:
+        return ""
+    return _database_error_code(error) or ""
 
 
 def is_ctrl_c(error: BaseException) -> bool:
@@ -405,7 +404,8 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
 
 def _database_error_code(error: BaseException) -> str | None:
     """Return the SQLSTATE or SQLite's error name, if the error has one."""
-    return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
+    of_postgresql = getattr(error, "sqlstate", None) or getattr(error, "pgcode", None)  # psycopg2
+    return of_postgresql or getattr(error, "sqlite_errorname", None)
 
 
 def to_persistence_error(error: Exception) -> PersistenceError:
@@ -448,7 +448,7 @@ def _schema_objects_named_in_error(error: BaseException) -> list[str]:
 
 def _is_error_message_safe_to_log(error: BaseException, code: str | None) -> bool:
     """Tell whether the error's message is safe to log, because it cannot quote a row."""
-    if not isinstance(error, psycopg.Error | sqlite3.Error):
+    if not (isinstance(error, psycopg.Error | sqlite3.Error) or hasattr(error, "pgcode")):
         return True  # not from a driver, but from a column type, for example
     if code is None:
         return isinstance(error, _CONNECTION_ERRORS) and not str(error).startswith(

@@ -69,13 +69,16 @@ _log = logging.getLogger(__name__)
 class OwnSchema:
     """Makes an engine's statements and sessions use the component's schema."""
 
-    def __init__(self, engine: sa.Engine, name: str) -> None:
+    def __init__(self, name: str) -> None:
         self._name = name
         self._application_schema = "public"
         self._schema_of_namesake: dict[str, str | None] = {}
+
+    def apply_to(self, engine: sa.Engine) -> None:
+        """Have an engine's statements name the schema."""
         # `schema_translate_map` would move the tables of every `MetaData`.
         engine.dialect.identifier_preparer.schema_for_object = self._schema_for_object
-        engine.update_execution_options(**{_EXECUTION_OPTION: name})
+        engine.update_execution_options(**{_EXECUTION_OPTION: self._name})
 
     def enter(self, session: PostgresConnection, *, is_migration: bool) -> None:
         """Add the schema to a new session's search path.

@@ -19,9 +19,13 @@ _PIN_SESSION_SQL = """
 """
 
 
-def is_shared(connection: Any) -> bool:
+def pin_session(connection: Any) -> int:
+    """Ask a pooler to keep the session for a driver's connection, and return the session's id."""
+    return int(connection.query_scalar(_PIN_SESSION_SQL))
+
+
+def is_shared(connection: Any, session_id: int) -> bool:
     """Tell whether a driver's connection gets another session, or another one gets its own."""
-    session_id = int(connection.query_scalar(_PIN_SESSION_SQL))
     if session_id == connection.info.backend_pid:  # A pooler announces an id that it has made up.
         return False
     # A pooler hands out the session that was used last, or the one that has been idle the longest.

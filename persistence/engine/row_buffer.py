@@ -81,20 +81,11 @@ class RowBuffer:
             ValueError: The target has no column for a value.
             StatementRefused: A column would change what its custom type passes on.
         """
-        table, column_keys = _table_and_column_keys(target)
-        if not values.keys() <= column_keys.keys():
-            unknown = ", ".join(sorted(map(repr, values.keys() - column_keys.keys())))
-            raise ValueError(f"{table.name} has no column for {unknown}.")
-        row = {
-            column_keys[name]: value if isinstance(value, IMMUTABLE_TYPES) else _copy(name, value)
-            for name, value in values.items()
-        }
-        if custom_column_keys(table):
-            _check_custom_values(table, row, self._transaction.connection)
-        self._rows.append(NewRow(table, row))
-        self._tables.add(table)
-        self._tables_of_command.add(table)
-        return self._rows[-1]
+        row = _build_row(target, values, self._transaction.connection)
+        self._rows.append(row)
+        self._tables.add(row.table)
+        self._tables_of_command.add(row.table)
+        return row
 
     def begin_command(self) -> None:
         self._earlier_count = len(self._rows)
@@ -140,6 +131,30 @@ class RowBuffer:
         rows = self._rows.copy()
         self.clear()
         return rows
+
+
+def insert_at_once(
+    connection: sa.Connection, target: sa.Table | type, values: Mapping[str, Any]
+) -> None:
+    """Insert one row on any connection, with the checks and the errors of `RowBuffer.add`."""
+    row = _build_row(target, values, connection)
+    connection.execute(_build_insert(row.table, is_bulk=False), row.values)
+
+
+def _build_row(
+    target: sa.Table | type, values: Mapping[str, Any], connection: sa.Connection
+) -> NewRow:
+    table, column_keys = _table_and_column_keys(target)
+    if not values.keys() <= column_keys.keys():
+        unknown = ", ".join(sorted(map(repr, values.keys() - column_keys.keys())))
+        raise ValueError(f"{table.name} has no column for {unknown}.")
+    row = {
+        column_keys[name]: value if isinstance(value, IMMUTABLE_TYPES) else _copy(name, value)
+        for name, value in values.items()
+    }
+    if custom_column_keys(table):
+        _check_custom_values(table, row, connection)
+    return NewRow(table, row)
 
 
 def group_rows(rows: Sequence[NewRow]) -> list[TableRows]:

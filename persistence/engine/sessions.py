@@ -23,7 +23,8 @@ from sqlalchemy import URL
 
 from persistence.config import hosts
 from persistence.engine import poolers
-from persistence.engine.errors import NoAnswer, UnsuitableDatabase
+from persistence.engine.attendant import Watch
+from persistence.engine.errors import LOCK_WAIT_CANCELLED, NoAnswer, UnsuitableDatabase
 from persistence.engine.time_zones import UtcLoader
 
 # The server ends a session that holds locks after it was idle for this long, because its process
@@ -42,7 +43,7 @@ _REQUIRED_SESSION_SETTINGS = {
     "row_security": "off",  # fail instead of silently hiding rows
     # The formats of numbers, times, bytes and text.
     "client_encoding": "UTF8",
-    "DateStyle": "ISO, MDY",
+    "DateStyle": "ISO",  # The order of day and month stays that of the application's triggers.
     "IntervalStyle": "postgres",
     "bytea_output": "hex",
     "extra_float_digits": "3",
@@ -124,10 +125,7 @@ def _check_encoding_and_set_up_session(
     settings = _REQUIRED_SESSION_SETTINGS | _server_timeouts_for_deadline(session.deadline)
     if lock_timeout is not None:
         settings["lock_timeout"] = str(int(lock_timeout * 1000))
-    # Not given when connecting, because a pooler would pass it on to clients without a name.
-    given = session.info.get_parameters()
-    if "application_name" not in given and "application_name" not in given.get("options", ""):
-        settings["application_name"] = f"{APPLICATION_NAME} {os.getpid()}"
+    settings |= _name_for(session)
     if keeps_time_zone:
         session.adapters.register_loader("timestamptz", UtcLoader)
     else:
@@ -146,6 +144,15 @@ def _check_encoding_and_set_up_session(
             session.configure(_END_STATEMENTS_WITH_CLIENT_SQL)
         except errors.InvalidParameterValue:  # A server on Windows cannot check its clients.
             session.autocommit = False  # The failed query has left it on.
+
+
+def _name_for(session: PostgresConnection) -> dict[str, str]:
+    """Return the setting that names a session, unless its URL does."""
+    # Not given when connecting, because a pooler would pass it on to clients without a name.
+    given = session.info.get_parameters()
+    if "application_name" in given or "application_name" in given.get("options", ""):
+        return {}
+    return {"application_name": f"{APPLICATION_NAME} {os.getpid()}"}
 
 
 def _server_timeouts_for_deadline(deadline: float | None) -> dict[str, str]:
@@ -182,15 +189,18 @@ class PostgresConnection(psycopg.Connection[Any]):
     Attributes:
         is_shared: A pooler gives its session to other programs between transactions. So nothing
             may outlast one: no setting, no lock and no prepared statement.
+        server_pid: The process of the server. A pooler announces an id that it has made up.
+        watch: That of the current transaction, if the attendant ends its waits for locks.
     """
 
     deadline: float | None = None  # seconds
     is_shared = False
+    server_pid = 0
+    watch: Watch | None = None
     _has_short_lock_timeout = False  # in the current transaction
     _discard_plans_at = inf
     _joins_begin = False  # to the next statement
     _has_own_begin = False  # The driver is in autocommit mode only so that it sends no BEGIN.
-    _note_error: Callable[[Exception], None] | None = None
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
@@ -199,12 +209,14 @@ class PostgresConnection(psycopg.Connection[Any]):
 
     def detect_pooler(self) -> None:
         """Find out whether the session is shared. Call this before anything changes it."""
-        self.is_shared = poolers.is_shared(self)
+        self.server_pid = poolers.pin_session(self)
+        self.is_shared = poolers.is_shared(self, self.server_pid)
         if self.is_shared:
             self.prepare_threshold = None
             self.isolation_level = psycopg.IsolationLevel.READ_COMMITTED
-        else:
-            self._discard_plans_at = 0.0
+
+    def discard_plans_regularly(self) -> None:
+        self._discard_plans_at = 0.0
 
     def configure(self, query: LiteralString, **parameters: str) -> None:
         """Change settings for the session or, if that is shared, for each of our transactions.
@@ -303,8 +315,12 @@ class PostgresConnection(psycopg.Connection[Any]):
             self._discard_plans_at = monotonic() + PLAN_LIFETIME_SECONDS
         return is_due
 
+    @property
+    def is_idle(self) -> bool:
+        return self.info.transaction_status == pq.TransactionStatus.IDLE
+
     def _begins_transaction(self) -> bool:
-        return not self.autocommit and self.info.transaction_status == pq.TransactionStatus.IDLE
+        return not self.autocommit and self.is_idle
 
     def query_scalar(self, query: LiteralString, parameters: dict[str, Any] | None = None) -> Any:
         """Run a query between two transactions, and return its first value."""
@@ -316,16 +332,14 @@ class PostgresConnection(psycopg.Connection[Any]):
         self.autocommit = was_autocommit
         return row and row[0]
 
-    def report_errors_to(self, note_error: Callable[[Exception], None] | None) -> None:
-        """Have a function called with each further error, also those of a project's own cursor."""
-        self._note_error = note_error
-
     def wait(self, gen: Any, interval: float = 0.1, timeout: float | None = None) -> Any:
         try:
             return self._wait_until_deadline(gen, interval, timeout)
-        except psycopg.Error as error:
-            if self._note_error:
-                self._note_error(error)
+        except psycopg.OperationalError as error:
+            if self.watch and self.watch.is_cut:
+                raise NoAnswer("no answer in time") from error
+            if self.watch and self.watch.is_cancelled and isinstance(error, errors.QueryCanceled):
+                raise errors.LockNotAvailable(LOCK_WAIT_CANCELLED) from error
             raise
 
     def _wait_until_deadline(self, gen: Any, interval: float, timeout: float | None) -> Any:
@@ -365,15 +379,9 @@ def open_postgresql(
     keeps_time_zone: bool = False,
 ) -> PostgresConnection:
     """Connect to PostgreSQL and configure the session. `deadline` is None for migrations."""
-    url_options = hosts.libpq_options_from_url(url)
-    options = {
-        **_CLIENT_KEEPALIVE_OPTIONS,
-        # The seconds for each host. For a consumer, this is a quarter of the broker's heartbeat.
-        "connect_timeout": max(2, int((deadline or 0) / 2)),
-        **url_options,
-    }
+    options = _connection_options(url, deadline)
     with_timeouts = options
-    user_options = str(options.get("options") or os.environ.get("PGOPTIONS", ""))
+    user_options = _startup_options_in(options)
     if "service" not in options:  # A service file may set `options`, which must not be replaced.
         with_timeouts = {
             **options,
@@ -389,15 +397,51 @@ def open_postgresql(
     with ExitStack() as close_on_error:
         close_on_error.callback(session.close)
         session.detect_pooler()
-        if session.is_shared and deadline is None:  # A migration can change its session.
+        if not session.is_shared:
+            session.discard_plans_regularly()
+        elif deadline is None:  # A migration can change its session.
             raise poolers.shared_session_error()
-        # A pooler may have dropped the startup options.
-        for name, escaped in _STARTUP_OPTION_PATTERN.findall(user_options):
-            value = re.sub(r"\\(.)", r"\1", escaped)
-            session.configure(_APPLY_ONE_SETTING_SQL, name=name.replace("-", "_"), value=value)
+        _repeat_startup_options(session, user_options)
         _check_encoding_and_set_up_session(session, lock_timeout, keeps_time_zone)
         close_on_error.pop_all()
     return session
+
+
+def open_plain_postgresql(url: URL, deadline: float | None) -> PostgresConnection:
+    """Connect as an application does: with the settings of the URL, the role and the database."""
+    options = _connection_options(url, deadline)
+    session = _connect_to_first_suitable_host(options)
+    with ExitStack() as close_on_error:
+        close_on_error.callback(session.close)
+        session.deadline = deadline
+        session.detect_pooler()
+        if session.is_shared:
+            raise poolers.shared_session_error()
+        _repeat_startup_options(session, _startup_options_in(options))
+        session.configure(_APPLY_SETTINGS_SQL, settings=json.dumps(_name_for(session)))
+        session.deadline = None
+        close_on_error.pop_all()
+    return session
+
+
+def _connection_options(url: URL, deadline: float | None) -> dict[str, Any]:
+    return {
+        **_CLIENT_KEEPALIVE_OPTIONS,
+        # The seconds for each host. For a consumer, this is a quarter of the broker's heartbeat.
+        "connect_timeout": max(2, int((deadline or 0) / 2)),
+        **hosts.libpq_options_from_url(url),
+    }
+
+
+def _startup_options_in(options: hosts.LibpqOptions) -> str:
+    return str(options.get("options") or os.environ.get("PGOPTIONS", ""))
+
+
+def _repeat_startup_options(session: PostgresConnection, startup_options: str) -> None:
+    """Apply the user's startup options again, because a pooler may have dropped them."""
+    for name, escaped in _STARTUP_OPTION_PATTERN.findall(startup_options):
+        value = re.sub(r"\\(.)", r"\1", escaped)
+        session.configure(_APPLY_ONE_SETTING_SQL, name=name.replace("-", "_"), value=value)
 
 
 def _connect_to_first_suitable_host(options: hosts.LibpqOptions) -> PostgresConnection:

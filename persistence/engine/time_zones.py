@@ -1,6 +1,7 @@
 """Reads PostgreSQL's times in UTC, also in a session with another time zone."""
 
 from datetime import UTC, datetime
+from typing import Any
 
 import psycopg
 import sqlalchemy as sa
@@ -13,8 +14,8 @@ _NAMES_OF_UTC = ("UTC", "UCT", "GMT", "Universal", "Zulu")
 
 def has_local_zone(connection: sa.Connection) -> bool:
     """Tell whether a session has another time zone than UTC."""
-    driver = connection.connection.driver_connection
-    if not isinstance(driver, psycopg.Connection):
+    driver: Any = connection.connection.driver_connection
+    if connection.dialect.name != "postgresql":
         return False
     name = driver.info.parameter_status("TimeZone") or "UTC"
     return name.removeprefix("Etc/") not in _NAMES_OF_UTC

@@ -87,6 +87,13 @@ class Inbox:
             )
             self._state_when_read[command_id] = status, attempt
 
+    def take_over(self, reader: Inbox, command_id: UUID) -> None:
+        """Rely on what another transaction has read of a command. The write checks it again."""
+        if state := reader._state_when_read.get(command_id):
+            self._state_when_read[command_id] = state
+        if entry := reader.get(command_id):
+            self._entries[command_id] = entry
+
     def get(self, command_id: UUID | None) -> InboxEntry | None:
         """Return an entry that this transaction has read or recorded, without a query."""
         return self._entries.get(command_id) if command_id else None

@@ -11,7 +11,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import check_affected_row_count
+from persistence.engine.bulk import WriteStatement, check_affected_row_count
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import SELECT_OPEN_WRITERS, LowWaterMark
@@ -136,6 +136,14 @@ class IncomingStore:
                 result = self._transaction.execute(_DELETE_ROWS, {"ids": list(ids)})
             check_affected_row_count(incoming_commands, len(ids), result.rowcount)
 
+    def deletion_of(self, row_id: int) -> WriteStatement:
+        """Build the write that deletes a row which is not locked. It fails if the row is gone."""
+
+        def check_count(deleted: Sequence[int]) -> None:
+            check_affected_row_count(incoming_commands, 1, len(deleted))
+
+        return WriteStatement(_DELETE_ROW, {"incoming_id": row_id}, check_count)
+
 
 @cache
 def _build_reading(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
@@ -166,3 +174,8 @@ _LOCK_ROWS = (
     .with_for_update()
 )
 _DELETE_ROWS = incoming_commands.delete().where(ColumnInListCondition(_columns.id))
+_DELETE_ROW = (
+    incoming_commands.delete()
+    .where(_columns.id == sa.bindparam("incoming_id"))
+    .returning(_columns.id)
+)

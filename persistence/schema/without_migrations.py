@@ -205,7 +205,8 @@ def turn_off_fsync(database: Database) -> None:
     def configure(connection: Any, _record: object) -> None:
         connection.execute("PRAGMA synchronous = OFF")
 
-    sa.event.listen(database.engine, "connect", configure)
+    for engine in (database.engine, database.plain_engine):
+        sa.event.listen(engine, "connect", configure)
 
 
 def _tables_of(mappings: Iterable[Mapping]) -> Iterator[sa.Table]:

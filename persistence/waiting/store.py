@@ -69,7 +69,11 @@ class RowLockResult(NamedTuple):
 
 
 class WaitingCommandStore(InsertBuffer):
-    """The changes that one transaction makes to the waiting commands."""
+    """The changes that one transaction makes to the waiting commands.
+
+    Attributes:
+        shortened_lists: The keys of the wait lists whose next command is to become due.
+    """
 
     _table = retries
 
@@ -78,14 +82,14 @@ class WaitingCommandStore(InsertBuffer):
         self._postponements: list[dict[str, Any]] = []
         self._settled: set[UUID] = set()
         self._added_command_ids: set[UUID | None] = set()
-        self._shortened_lines: set[UUID] = set()
+        self.shortened_lists: set[UUID] = set()
         # By row id. A duplicate may have added an address since the row was read.
         self._reply_addresses: dict[int, tuple[ReplyAddress, ...]] = {}
 
     @property
     def next_due_at(self) -> datetime | None:
         """The earliest due time of the waiting commands that this transaction adds or changes."""
-        if self._shortened_lines:
+        if self.shortened_lists:
             return EARLIEST_TIME
         times = [row["due_at"] for row in self._rows] + [
             move["due"] for move in self._postponements
@@ -159,7 +163,7 @@ class WaitingCommandStore(InsertBuffer):
         for row in [row for row in self._rows if row["command_id"] == command_id]:
             self._rows.remove(row)
             if row["line"]:
-                self._shortened_lines.add(row["line"])
+                self.shortened_lists.add(row["line"])
 
     def find(
         self, command_id: UUID, attempt: int, *, lock: bool = True
@@ -217,6 +221,10 @@ class WaitingCommandStore(InsertBuffer):
         held_by_others = self.lock([row.id for row in rows]).held_by_others
         return {row.command_id for row in rows if row.id in held_by_others}
 
+    def take_over(self, reader: WaitingCommandStore) -> None:
+        """Rely on the reply addresses that another transaction has read."""
+        self._reply_addresses = reader._reply_addresses
+
     def reply_addresses(self, command: WaitingCommand) -> tuple[ReplyAddress, ...]:
         """Return the addresses of all duplicates that ask for the outcome of a locked command."""
         return self._reply_addresses.get(command.id, command.reply_addresses)
@@ -268,7 +276,7 @@ class WaitingCommandStore(InsertBuffer):
         ]
 
     def _mark_wait_lists_to_advance(self, lines: Sequence[UUID | None]) -> None:
-        self._shortened_lines.update(filter(None, lines))
+        self.shortened_lists.update(filter(None, lines))
 
     def write_postponements(self) -> None:
         """Write the new due times of the postponed waiting commands to the database."""
@@ -277,9 +285,9 @@ class WaitingCommandStore(InsertBuffer):
 
     def advance_wait_lists(self) -> None:
         """Make the next command of each shortened wait list due, and notify the consumer."""
-        if self._shortened_lines:
+        if self.shortened_lists:
             transaction = self._transaction
-            make_wait_list_heads_due(transaction, self._component_name, self._shortened_lines)
+            make_wait_list_heads_due(transaction, self._component_name, self.shortened_lists)
             notify_consumer_of_due_command(transaction.connection, self._component_name)
 
 

@@ -20,6 +20,7 @@ from worker.amqp.declarations import subscription_queue_declaration
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer, try_to_bind_subscriptions
 from worker.component import Component
+from worker.composition import check_service_databases
 from worker.consumer.arrivals import Arrivals
 from worker.consumer.batcher import Batcher
 from worker.consumer.contention import Contention
@@ -122,6 +123,7 @@ class Consumer:
             self._database_outage(partial(remember_keys, self._component))
             database, name = self._component.database, self._settings.component_name
             self._database_outage(partial(require_known_name, database, name))
+            self._database_outage(partial(check_service_databases, self._component))
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
                 self._consume_on_one_connection(broker)

@@ -25,8 +25,14 @@ from domain.introspection.reflection import methods_decorated_with_handles
 from domain.messages import Command, CommandAccepted, Event
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import AddedPublication
-from persistence.application import MetaData, Session, register_service_metadata
+from persistence.application import (
+    MetaData,
+    Session,
+    is_database_of_application,
+    register_service_metadata,
+)
 from persistence.batches.batch import Batch
+from persistence.unit_of_work import UnitOfWork
 from worker.definition.entry import (
     Dependencies,
     Entry,
@@ -35,6 +41,7 @@ from worker.definition.entry import (
     sorted_command_classes,
 )
 from worker.runtime.exceptions import SettingsError
+from worker.settings import Settings
 
 ONLY_KEY = "all"  # stands for the key of an application service that has none
 
@@ -51,21 +58,18 @@ class ServiceHandler:
     """The base class of the handler of an application service: SQL, and no aggregate.
 
     Write one method under `@handles` for each command. It uses `session`, and returns `done()`. To
-    reject the command, it raises a `DomainError`. Any exception undoes its SQL. The methods run in
-    a transaction while all other commands wait, and can run again after a rollback. So put a call
-    to another system, or a write by another connection, into a `Task`.
+    reject the command, it raises a `DomainError`. Any exception undoes all its SQL, also what it
+    has committed: a commit becomes real when the method has returned. It runs while other commands
+    wait, and runs again after a lock or a crash. So put a call to another system into a `Task`.
 
     Its events are the classes under `@message` in its body. Each is published with the field that
     is the key of its `Service`. The constructor takes only what `dependencies` gives.
 
     Attributes:
-        session: An ordinary SQLAlchemy session, which each command gets anew. It is flushed after
-            the method. `rollback` undoes what the command has done so far. `commit` and `begin`
-            raise a `RuntimeError`, and so do a `SET` without `LOCAL`, the text `COMMIT` and the
-            `commit` of its connection. Do not send such text by a cursor of the driver, which is
-            not checked. `close` does nothing.
-        now: The time at which the command is applied, in UTC and by the database's clock. The
-            commands of one batch share it.
+        session: An ordinary SQLAlchemy session from the `database` of its `Service`, which each
+            command gets anew. The worker commits it after the method. `close` does nothing. With
+            Django, there is none.
+        now: The time at which the command is applied, in UTC and by the database's clock.
         context: The `CommandContext` of the running command.
 
     Example:
@@ -162,7 +166,7 @@ class Service(Entry):
 
     It has no versions, views or snapshots. Its events have the headers `aggregate-type` and
     `aggregate-id`, with its name and the command's key. A command with `expected-version` is
-    rejected. It needs `SINGLE_ACTIVE_CONSUMER=true`.
+    rejected. It needs `SINGLE_ACTIVE_CONSUMER=true`, unless its key is `"command_id"`.
 
     Args:
         name: Its name in message types, headers and the command line, such as `wallet`. An
@@ -175,9 +179,13 @@ class Service(Entry):
         metadata: The SQLAlchemy `MetaData` of the application's tables. Tests create these tables,
             and `forget` searches them. They are never migrated.
         dependencies: A function that takes the unit of work and the settings, and returns keyword
-            arguments for the handler's constructor. It is called at the start, for each batch, and
-            for each command.
+            arguments for the handler's constructor. It is called at the start, and for each
+            command.
         schemas: Schema classes for messages whose JSON form you define yourself.
+        database: The application's `Engine`, `sessionmaker` or `scoped_session`, or Django's
+            `connection`. Each command is one transaction on it, with its driver, role, hooks and
+            settings. It must lead to the database of `DATABASE_URL`. By default, that gets a plain
+            engine, which the application's own sessions do not share.
 
     Raises:
         DefinitionError: A class has a mistake, or the commands do not all have the key.
@@ -208,9 +216,16 @@ class Service(Entry):
         metadata: MetaData | None = None,
         dependencies: Dependencies | None = None,
         schemas: Schemas = (),
+        database: object = None,
     ) -> None:
         _check_arguments(name, handler, key, metadata, schemas)
+        if database is not None and not is_database_of_application(database):
+            raise SettingsError(
+                f"SERVICES: database of {name} must be an `Engine`, a `sessionmaker`, a"
+                " `scoped_session` or Django's `connection`, and none of them async."
+            )
         self.name = name
+        self.database = database
         self.handler = handler
         self.keys = () if key is None else (key,)
         self.others = {}
@@ -260,6 +275,9 @@ class Service(Entry):
 
     def referenced_aggregates(self, command: Command) -> list[tuple[str, AggregateId]]:
         return [(self.name, self.key(command))]
+
+    def call_factory(self, batch: Batch, settings: Settings) -> dict[str, Any]:
+        return self.dependencies(UnitOfWork(batch), settings) if self.dependencies else {}
 
     def create_handler(self, batch: Batch, dependencies: dict[str, Any]) -> ServiceHandler:
         handler = self.handler.__new__(self.handler)

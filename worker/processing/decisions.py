@@ -110,9 +110,13 @@ class Fail:
 
 @dataclass(frozen=True, slots=True)
 class FailAttempt:
-    """The decision to count a failed attempt: the command is retried, or fails after the last."""
+    """The decision to count a failed attempt: the command is retried, or fails after the last.
+
+    `is_final`: another attempt would end alike, so this one is the last.
+    """
 
     error: Exception
+    is_final: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,6 +207,18 @@ def decide_refused(
     """Decide as `decide_command` does, but count a failed attempt instead of running a command."""
     decision = decide_command(item, entry, wait_list, context)
     return FailAttempt(error) if isinstance(decision, Run | StartTask) else decision
+
+
+def decide_after_rollback(
+    item: DecodedMessage,
+    entry: InboxEntry | None,
+    wait_list: WaitListState,
+    context: BatchContext,
+    decision: Decision,
+) -> Decision:
+    """Decide about a command that has had its turn: as given, unless it was settled meanwhile."""
+    usual = decide_ahead_of_list(item, entry, wait_list, context)
+    return decision if isinstance(usual, Run) else usual
 
 
 def decide_deferred(

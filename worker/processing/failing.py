@@ -21,6 +21,7 @@ from worker.processing import (
 )
 from worker.processing.decisions import (
     Fail,
+    FailAttempt,
 )
 from worker.processing.decoding import (
     FAILURE_KIND_CRASH,
@@ -102,11 +103,12 @@ class Failures:
         dead_letter = failure_texts.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
 
-    def fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
+    def fail_attempt(self, item: DecodedMessage, decision: FailAttempt) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
+        error = decision.error
         attempt = self._current_attempt(item)
         self._failure_log.add_traceback(item, error)
-        is_last = attempt.counted_attempts >= self._settings.max_attempts
+        is_last = decision.is_final or attempt.counted_attempts >= self._settings.max_attempts
         self._failure_log.add_error(item, error, attempt, is_last=is_last)
         if is_last:
             return self._fail_last_attempt(item, attempt, error)

@@ -1,6 +1,7 @@
 """Applies, defers or dead-letters a batch of commands in one database transaction.
 
-Begin with `Processor.apply` and `_run_transaction`. The five steps are in `transaction.py`.
+Begin with `Processor.apply`. The five steps are in `transaction.py`. The commands of application
+services have a transaction each, and take the way through `sorting.py` and `jobs.py`.
 """
 
 from collections import deque
@@ -21,23 +22,23 @@ from worker.processing.decisions import (
     Wait,
 )
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
+from worker.processing.jobs import run_jobs
 from worker.processing.locks.lock_policy import (
     SHORT_LOCK_TIMEOUT_SECONDS,
     WAIT_FOR_LOCKS,
     LockPolicy,
 )
 from worker.processing.locks.locked_commands import LockedCommands
-from worker.processing.locks.service_locks import split_at_limit
 from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
+from worker.processing.sorting import cut_batch, sort
 from worker.processing.transaction import (
     BatchResult,
-    BatchTransaction,
     DryRun,
-    Mode,
     RecordOnly,
     RunHandlers,
     Shared,
+    run_transaction,
     showing_commands,
 )
 from worker.runtime.activity import Activity
@@ -45,7 +46,7 @@ from worker.runtime.logs.error_records import FailedAttempt
 
 
 class Processor:
-    """Processes each batch of commands in one transaction: all of it is committed, or nothing.
+    """Processes batches of commands, and returns only what is committed.
 
     Each operation returns the results of the commands, or raises a `PersistenceError`. Then nothing
     was committed, or it is unknown whether the commit succeeded, and the batch can be repeated. The
@@ -80,7 +81,7 @@ class Processor:
             component,
             self._activity,
             heartbeat,
-            Planner(component.definition.service_commands),
+            Planner(),
             Catalogue(dto_classes, component.definition.harmless_triggers),
             self.locked_commands,
             self.unreported_errors,
@@ -91,42 +92,54 @@ class Processor:
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
-        batch, rest = split_at_limit(self._component, batch)
-        with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            run = partial(self._run_transaction, decoded, RunHandlers(lock_policy))
-            result = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
-        return replace(result, unfinished=[*result.unfinished, *rest]) if rest else result
+        cut = cut_batch(self._component, batch)
+        mode = RunHandlers(lock_policy)
+        with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
+            if cut.are_of_services:
+                result = self._apply_to_services(decoded, mode)
+            else:
+                result = self._apply_to_aggregates(decoded, mode)
+        return replace(result, unfinished=[*result.unfinished, *cut.rest]) if cut.rest else result
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
-        """Apply commands and roll back, to learn whether the database would take them."""
-        batch, _ = split_at_limit(self._component, batch)
-        with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            run = partial(self._run_transaction, decoded, DryRun(WAIT_FOR_LOCKS))
-            return self._shared.planner.run(decoded, run)
+        """Apply commands and roll back, to learn whether the database would take them.
+
+        No handler of an application service runs. If its SQL fails, its command only has to wait.
+        """
+        cut = cut_batch(self._component, batch)
+        mode = DryRun(WAIT_FOR_LOCKS)
+        if cut.are_of_services:
+            self._component.check_service_connections()
+            wait = decisions.wait_as_suspected_poison(self._component.database.now())
+            mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
+        with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
+            return self._apply_to_aggregates(decoded, mode)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
         mode = RunHandlers(WAIT_FOR_LOCKS, decisions.decide_ahead_of_list, observer)
+        if cut_batch(self._component, [item]).are_of_services:
+            return self._apply_to_services([item], mode)
         # Without savepoints, the handler might have to run a second time.
-        return self._run_transaction([item], mode, Plan(Savepoints.FULL))
+        return run_transaction(self._shared, [item], mode, Plan(Savepoints.FULL))
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
         decide = partial(decisions.decide_deferred, wait=wait)
         with self._counting_crashes(batch) as decoded:
-            return self._run_transaction(decoded, RecordOnly(decide), Plan())
+            return run_transaction(self._shared, decoded, RecordOnly(decide))
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
         decide = partial(decisions.decide_refused, error=error)
         with self._counting_crashes(batch) as decoded:
-            return self._run_transaction(decoded, RecordOnly(decide), Plan())
+            return run_transaction(self._shared, decoded, RecordOnly(decide))
 
     def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
         decide = partial(decisions.decide_dead_lettered, command_queue=self._settings.command_queue)
         mode = RecordOnly(decide, SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
-        return self._run_transaction(batch, mode, Plan())
+        return run_transaction(self._shared, batch, mode)
 
     def is_stored(self, items: MessageBatch) -> bool:
         """Tell whether the inbox knows all commands of a batch."""
@@ -138,16 +151,14 @@ class Processor:
         """Undo the precautionary increments of commands' crash counts that are still stored."""
         self._activity.crash_counts.lower_counts(self._component.database)
 
-    # The transaction
+    # The two ways
 
-    def _run_transaction(self, items: MessageBatch, mode: Mode, plan: Plan) -> BatchResult:
-        with self._component.open_batch(self._heartbeat) as batch:
-            transaction = BatchTransaction(self._shared, batch, mode, plan)
-            locked = transaction.lock(items)
-            read = transaction.read(locked)
-            settled = transaction.settle(read)
-            written = transaction.write(settled)
-            return transaction.commit(written)
+    def _apply_to_aggregates(self, items: MessageBatch, mode: RunHandlers) -> BatchResult:
+        run = partial(run_transaction, self._shared, items, mode)
+        return self._shared.planner.run(items, run)  # repeats it if a shortcut fails
+
+    def _apply_to_services(self, items: MessageBatch, mode: RunHandlers) -> BatchResult:
+        return run_jobs(self._shared, mode, sort(self._shared, mode, items))
 
     # Around the transaction
 

@@ -2,8 +2,7 @@
 
 A batch is divided into segments, so that it ends as its commands would one by one. Harmless
 neighbours share a segment. Any other command *runs alone*: it has a segment of its own. Whether a
-command is harmless shows only after it has run, so its type serves as the forecast. A
-command of an application service always runs alone, and in a savepoint.
+command is harmless shows only after it has run, so its type serves as the forecast.
 
 A batch takes two shortcuts: its commands share memory, and they have no savepoints. If it finds
 that one of them may have changed a result, it raises a `ShortcutFailed` and is rolled back. That
@@ -20,7 +19,7 @@ Any other error, also `SegmentRefused`, ends the batch. `recovery.py` then decid
 commands, which may come back in other batches.
 """
 
-from collections.abc import Callable, Iterable, Set
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
 from itertools import takewhile
@@ -29,8 +28,7 @@ from typing import TypeVar
 from persistence.batches.batch import Batch
 from persistence.batches.proof import context_variables
 from persistence.batches.proof.doubts import Doubt
-from persistence.batches.segment import Savepoints, Segment
-from persistence.batches.service_segment import ServiceSegment
+from persistence.batches.segment import Savepoints
 from persistence.engine import errors
 from persistence.engine.errors import StatementRefused, UnprovenCommand
 from worker.definition.entry import AggregateKindAndId
@@ -73,14 +71,9 @@ def next_plan(plan: Plan, finding: errors.PersistenceError) -> Plan | None:
 
 
 class Planner:
-    """Repeats batches, and remembers the reasons, so that later batches run only once.
+    """Repeats batches, and remembers the reasons, so that later batches run only once."""
 
-    Attributes:
-        service_commands: The classes of the commands of application services.
-    """
-
-    def __init__(self, service_commands: Set[type] = frozenset()) -> None:
-        self.service_commands = service_commands
+    def __init__(self) -> None:
         self._commands_left_with_savepoints = 0
         self._commands_left_alone: dict[type, int] = {}
         self._logged_types: set[type] = set()
@@ -174,7 +167,6 @@ class Segmenter:
         self._batch = batch
         self._first_segment = batch.segment
         self._dispatcher = dispatcher
-        self._service_commands = planner.service_commands
         self._items = items
         self._runs_all_alone = plan.runs_all_alone
         self._planner = planner
@@ -226,13 +218,10 @@ class Segmenter:
         return self._dispatcher.aggregates_of(item.command)
 
     def _may_share(self, item: DecodedMessage) -> bool:
-        if self._runs_all_alone or type(item.command) in self._service_commands:
-            return False
-        return not self._planner.runs_alone(item)
+        return not (self._runs_all_alone or self._planner.runs_alone(item))
 
     def _begin_segment(self, position: int) -> None:
-        is_service = type(self._items[position].command) in self._service_commands
-        self._batch.begin_next_segment(ServiceSegment if is_service else Segment)
+        self._batch.begin_next_segment()
         self._dispatcher.begin_segment()
         self._start = position
         self._loaded_until = position

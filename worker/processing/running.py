@@ -15,7 +15,8 @@ from domain.messages import Command, CommandAccepted, Event, RunSchedule
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.batches.batch import Batch
 from persistence.batches.segment import Savepoints
-from persistence.batches.service_segment import ServiceSegment
+from persistence.batches.service_batch import ServiceBatch
+from persistence.columns.copies import unshared
 from persistence.engine.errors import (
     ConcurrentWrite,
     SavepointsRequired,
@@ -26,6 +27,7 @@ from persistence.stored_messages import OutgoingMessage
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.definition.schedule import find_schedule_of_run
+from worker.definition.service import Service
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import attempts, ownership
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
@@ -39,7 +41,6 @@ from worker.processing.follow_ups import (
     store_follow_ups,
 )
 from worker.processing.headers import build_context
-from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.publications import PublicationEncoder
 from worker.processing.recorder import EncodedEvents, Observer, Recorder
 from worker.processing.subjects import subject_of_command
@@ -88,17 +89,14 @@ class Runner:
         component: Component,
         dispatcher: Dispatcher,
         recorder: Recorder,
-        service_locks: ServiceLocks | None,
         observer: Observer | None,
     ) -> None:
         self._batch = batch
         self._component = component
         self._dispatcher = dispatcher
         self._recorder = recorder
-        self._service_locks = service_locks
         self._observer = observer
         self._now = batch.shared_time()
-        self._service_commands = component.definition.service_commands
         self._reactions = component.definition.reactions
         self._private_kinds = component.definition.private_kinds
         self._guard = ProjectCodeGuard()
@@ -116,10 +114,32 @@ class Runner:
             return builtin.handle(command, item.message), NO_DETAILS
         if isinstance(command, RunSchedule):
             return self._run_schedule(command, item.message)
-        if type(command) in self._service_commands:
-            handled = self._run_service(command, item, expected_version)
-        else:
-            handled = self._run_handler(command, item, expected_version)
+        handled = self._run_handler(command, item, expected_version)
+        return self._record(command, item.message, handled)
+
+    def run_service(
+        self, service: Service, item: DecodedMessage, expected_version: int | None
+    ) -> tuple[OutgoingMessage, Details]:
+        """Do the same for an application service, in its own batch. The caller rolls that back."""
+        batch = self._batch
+        command = item.command
+        assert isinstance(batch, ServiceBatch)
+        assert command is not None
+        if expected_version is not None:
+            raise VersionConflict(
+                "An application service has no versions. Leave out expected-version."
+            )
+        with self._guard:
+            handler = self._component.service_handler(service, batch)
+            batch.segment.build_context = partial(self._context_of, item)
+            events = handler.handle(unshared(command))  # The project's handler runs here.
+            batch.flush()
+            saved = batch.segment.saved_events
+            consequences = self._collect_consequences(command, item.message, saved)
+            handled = _Handled(events, None, consequences)
+            if saved:
+                handled = self._encode(command, item.message, events, saved, None, consequences)
+            batch.hold.end_code()
         return self._record(command, item.message, handled)
 
     def start_task(self, task: Command, message: ReceivedMessage) -> Details:
@@ -177,30 +197,6 @@ class Runner:
             _require_nothing_saved(saved)
             segment.discard_command()
         return _Handled(events, self._dispatcher.version(command), consequences)
-
-    def _run_service(
-        self, command: Command, item: DecodedMessage, expected_version: int | None
-    ) -> _Handled:
-        """Do the same for an application service. It keeps its SQL unless it raises."""
-        if expected_version is not None:
-            raise VersionConflict(
-                "An application service has no versions. Leave out expected-version."
-            )
-        segment = self._batch.segment
-        assert isinstance(segment, ServiceSegment)
-        assert self._service_locks is not None
-        with (
-            self._service_locks.running(item, segment.effects) as deadlock_guard,
-            segment.service_command(partial(self._context_of, item), deadlock_guard),
-            self._guard,
-        ):
-            events = self._dispatcher.handle(command)  # The project's handler runs here.
-            segment.write_command()
-            saved = segment.saved_events
-            consequences = self._collect_consequences(command, item.message, saved)
-            if not saved:
-                return _Handled(events, None, consequences)
-            return self._encode(command, item.message, events, saved, None, consequences)
 
     def _encode(
         self,

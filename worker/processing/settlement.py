@@ -3,10 +3,7 @@
 from domain.exceptions import DomainError
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.batches.batch import Batch
-from persistence.engine.errors import (
-    CommandLocked,
-    PersistenceError,
-)
+from persistence.engine.errors import PersistenceError
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
@@ -83,7 +80,7 @@ class Settlement:
             case Fail():
                 return self._fail(item, entry, decision)
             case FailAttempt():
-                return self._fail_attempt(item, decision.error)
+                return self._fail_attempt(item, decision)
             case Ignore():
                 return results.IGNORED
 
@@ -96,12 +93,10 @@ class Settlement:
             return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
             return self._reject(item, rejection)
-        except CommandLocked as lock:
-            return self.waits.wait_for_lock(item, lock)
         except PersistenceError:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
-            return self._fail_attempt(item, error)
+            return self._fail_attempt(item, FailAttempt(error))
         finally:
             running_command.reset(running)
         return self._recorder.record_applied(item, outcome, details)
@@ -112,7 +107,7 @@ class Settlement:
         try:
             details = self.runner.start_task(item.command, item.message)
         except InvalidFollowUp as error:
-            return self._fail_attempt(item, error)
+            return self._fail_attempt(item, FailAttempt(error))
         event = item._replace(message=item.message._replace(type=START_TASK_TYPE))
         outcome = self._recorder.record_acceptance(item.command, event.message, version=None)
         self._recorder.record_applied(event, outcome, details)
@@ -132,7 +127,7 @@ class Settlement:
         try:
             version = self.runner.version(item)
         except AggregateLoadError as error:  # The handler has rejected without loading it.
-            return self._fail_attempt(item, error)
+            return self._fail_attempt(item, FailAttempt(error))
         return self._recorder.record_rejected(item, rejection, version)
 
     def _fail(
@@ -143,7 +138,7 @@ class Settlement:
             self._observer.refused(fault)
         return self._failures.fail(item, entry, decision)
 
-    def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
+    def _fail_attempt(self, item: DecodedMessage, decision: FailAttempt) -> CommandResult:
         if self._observer:
-            self._observer.failed(error)
-        return self._failures.fail_attempt(item, error)
+            self._observer.failed(decision.error)
+        return self._failures.fail_attempt(item, decision)

@@ -15,7 +15,6 @@ from uuid import UUID
 from persistence.batches.batch import Batch
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
-from persistence.batches.service_segment import ServiceSegment
 from persistence.inbox.results import DEAD, DUPLICATE, RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import WaitingCommand
@@ -37,7 +36,6 @@ from worker.processing.locks.lock_policy import (
     LockPolicy,
 )
 from worker.processing.locks.locked_commands import LockedCommands
-from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.log_lines import FailureLog, command_log_line
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recorder import Observer, Recorder
@@ -56,6 +54,7 @@ MAX_FAILURES_PER_BATCH = 100
 # A longer commit may be the work of deferred triggers, and not a queue of other commits.
 MAX_COMMIT_QUEUE_SECONDS = 1.0
 _NO_SPAN = nullcontext()
+_FIRST_PLAN = Plan()
 
 
 @dataclass(frozen=True)
@@ -122,10 +121,14 @@ class RecordOnly:
     Attributes:
         decide: Decides about each command, but never for `Run`.
         lock_timeout: The seconds that it waits for a lock. None leaves that to its session.
+        observer: Lets a test see how a command ends.
+        has_aggregates: False if all commands are of application services, so no factory is needed.
     """
 
     decide: Decide
     lock_timeout: float | None = None
+    observer: Observer | None = None
+    has_aggregates: bool = True
 
 
 Mode = RunHandlers | RecordOnly
@@ -139,6 +142,7 @@ class Shared:
         planner: Knows and learns which shortcuts are safe.
         catalogue: The facts about tables that proofs use.
         max_seconds: After this time, a batch begins no further command.
+        spoilt_command_ids: The commands of application services whose connection has failed once.
     """
 
     component: Component
@@ -150,6 +154,7 @@ class Shared:
     unreported_errors: deque[FailedAttempt]
     max_seconds: float
     sentry_scopes: CommandScopes = field(default_factory=CommandScopes)
+    spoilt_command_ids: set[UUID | None] = field(default_factory=set)
 
 
 class Locked(NamedTuple):
@@ -160,7 +165,6 @@ class Locked(NamedTuple):
         skipped_rows: The waiting commands whose rows others have locked.
         has_several: Whether the aggregates of more than one command were loaded.
         dispatcher: The handlers.
-        service_locks: The lock timeouts of application services, if their handlers may run.
         locked_by_others: The aggregates that were skipped.
         locked_at: The time of `monotonic` at which the aggregates were locked.
         waited_seconds: The time for a busy row.
@@ -170,7 +174,6 @@ class Locked(NamedTuple):
     skipped_rows: MessageBatch
     has_several: bool
     dispatcher: Dispatcher
-    service_locks: ServiceLocks | None
     locked_by_others: Set[AggregateKindAndId]
     locked_at: float
     waited_seconds: float
@@ -195,6 +198,19 @@ class Settled(NamedTuple):
     locked_at: float
 
 
+def run_transaction(
+    shared: Shared, items: MessageBatch, mode: Mode, plan: Plan = _FIRST_PLAN
+) -> BatchResult:
+    """Settle commands in one transaction of our own connection. Raises `PersistenceError`."""
+    with shared.component.open_batch(shared.heartbeat) as batch:
+        transaction = BatchTransaction(shared, batch, mode, plan)
+        locked = transaction.lock(items)
+        read = transaction.read(locked)
+        settled = transaction.settle(read)
+        written = transaction.write(settled)
+        return transaction.commit(written)
+
+
 class BatchTransaction:
     """The five steps of one batch. Each takes the result of the one before it.
 
@@ -205,13 +221,14 @@ class BatchTransaction:
         plan: Which shortcuts their handlers take.
     """
 
-    def __init__(self, shared: Shared, batch: Batch, mode: Mode, plan: Plan) -> None:
+    def __init__(self, shared: Shared, batch: Batch, mode: Mode, plan: Plan = _FIRST_PLAN) -> None:
         self._shared = shared
         self._component = shared.component
         self._batch = batch
         self._mode = mode
         self._plan = plan
-        self._observer = mode.observer if isinstance(mode, RunHandlers) else None
+        self._observer = mode.observer
+        self._logs_commands = mode.observer is None and log.is_enabled_for(DEBUG)
 
     def lock(self, items: MessageBatch) -> Locked:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
@@ -221,18 +238,16 @@ class BatchTransaction:
                 batch.segment.savepoints = self._plan.savepoints
                 # First, since the project's factories may take locks.
                 waited_seconds = self._wait_if_busy(items, policy)
-                service_locks = self._prepare_services(items, policy)
+                long_wait_seconds = self._component.settings.database_deadline / 3
+                batch.transaction.limit_lock_waits(long_wait_seconds)
                 dispatcher = self._component.handlers(batch, self._shared.heartbeat)
-                if policy.timeout:
-                    batch.transaction.set_lock_timeout(policy.timeout)
+                batch.transaction.limit_lock_waits(policy.timeout or long_wait_seconds)
                 locked_by_others = self._lock_aggregates(dispatcher, policy, items)
-            case RecordOnly(lock_timeout=timeout):
+            case RecordOnly(lock_timeout=timeout) as mode:
                 if timeout:
                     batch.transaction.set_lock_timeout(timeout)
                 waited_seconds = 0.0
-                service_locks = None
-                # The handlers tell the versions of rejected commands.
-                dispatcher = self._component.handlers(batch, self._shared.heartbeat)
+                dispatcher = self._create_dispatcher_for_versions(mode)
                 locked_by_others = set()
         locked_at = monotonic()
         remaining, skipped_rows = _lock_waiting_rows(batch, items)
@@ -241,7 +256,6 @@ class BatchTransaction:
             skipped_rows=skipped_rows,
             has_several=len(items) > 1,
             dispatcher=dispatcher,
-            service_locks=service_locks,
             locked_by_others=locked_by_others,
             locked_at=locked_at,
             waited_seconds=waited_seconds,
@@ -250,7 +264,10 @@ class BatchTransaction:
     def read(self, locked: Locked) -> Read:
         """Read the inbox and the wait lists, which now show what the locks' holders committed."""
         now = self._batch.fix_time()
-        wait_lists = self._read_inbox_and_wait_lists(locked, now)
+        # Most such transactions write nothing, and then need neither BEGIN nor COMMIT.
+        is_recording = isinstance(self._mode, RecordOnly) and not self._mode.has_aggregates
+        with self._batch.transaction.without_begin() if is_recording else nullcontext():
+            wait_lists = self._read_inbox_and_wait_lists(locked, now)
         items, blocked_duplicates = _lock_rows_of_duplicates(self._batch, locked.items)
         context = _build_context(self._component, now)
         return Read(locked, items, blocked_duplicates, wait_lists, context)
@@ -260,25 +277,21 @@ class BatchTransaction:
         failure_log = FailureLog(self._component)
         settlement = self._create_settlement(read, failure_log)
         segmenter = self._divide(read)
-        is_logged = self._observer is None and log.is_enabled_for(DEBUG)
         settled = []
         with showing_commands(self._component, self._shared.activity, read.items):
             for position, item in enumerate(self._within_limits(read, failure_log)):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
                 # Outside the proof, to which a new scope would be a changed context variable.
-                with self._command_span(item), self._sentry_scope(item):
+                with command_span(self._component, item), self._sentry_scope(item):
                     entry, decision = self._decide(item, read)
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
                 if segmenter:
                     segmenter.end_command(position)
                 settled.append((item, result))
-                if is_logged:
-                    self._log_settled(item, result)
-        if read.locked.service_locks:
-            read.locked.service_locks.end()
+                self._log_settled(item, result)
         self._watch_holders(read.wait_lists)
-        batch_result = _build_result(read, settlement, settled)
+        batch_result = build_result(read, settlement, settled, read.items[len(settled) :])
         return Settled(batch_result, settlement, failure_log, read.locked.locked_at)
 
     def write(self, settled: Settled) -> Settled:
@@ -317,14 +330,11 @@ class BatchTransaction:
         wait_for_busy_row(self._component, self._batch, policy.busy_row, items[0].command)
         return monotonic() - started_at
 
-    def _prepare_services(self, items: MessageBatch, policy: LockPolicy) -> ServiceLocks | None:
-        service_commands = self._component.definition.service_commands
-        if not service_commands:
-            return None
-        # One command has no `Segmenter`, so that no factory is called twice for it.
-        if len(items) == 1 and type(items[0].command) in service_commands:
-            self._batch.begin_next_segment(ServiceSegment)
-        return ServiceLocks(self._component, self._batch, policy, self._shared.locked_commands)
+    def _create_dispatcher_for_versions(self, mode: RecordOnly) -> Dispatcher:
+        """Create the handlers that tell the versions of rejected commands."""
+        if mode.has_aggregates:
+            return self._component.handlers(self._batch, self._shared.heartbeat)
+        return Dispatcher.without_handlers(self._component.settings, self._batch)
 
     def _lock_aggregates(
         self, dispatcher: Dispatcher, policy: LockPolicy, items: MessageBatch
@@ -364,11 +374,10 @@ class BatchTransaction:
         component = self._component
         activity = self._shared.activity
         dispatcher = read.locked.dispatcher
-        service_locks = read.locked.service_locks
         recorder = Recorder(batch, component)
-        runner = Runner(batch, component, dispatcher, recorder, service_locks, self._observer)
+        runner = Runner(batch, component, dispatcher, recorder, self._observer)
         failures = Failures(batch, component, recorder, read.wait_lists, failure_log, activity)
-        waits = Waits(batch, recorder, read.wait_lists, failure_log, activity, service_locks)
+        waits = Waits(batch, recorder, read.wait_lists, failure_log, activity)
         return Settlement(batch, recorder, runner, failures, waits, self._observer)
 
     def _divide(self, read: Read) -> Segmenter | None:
@@ -387,23 +396,13 @@ class BatchTransaction:
     def _within_limits(self, read: Read, failure_log: FailureLog) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
         shared = self._shared
-        service_locks = read.locked.service_locks
         deadline = monotonic() + shared.max_seconds
         for item in read.items:
             shared.heartbeat()
             shared.activity.begin_command(item.command_id)
             yield item
-            if service_locks:
-                deadline = min(deadline, service_locks.ends_at)
             if monotonic() > deadline or len(failure_log.errors) >= MAX_FAILURES_PER_BATCH:
                 return
-
-    def _command_span(self, item: DecodedMessage) -> AbstractContextManager[object]:
-        tracing = self._component.tracing
-        if not tracing.is_enabled:  # Even an empty span takes time.
-            return _NO_SPAN
-        queue = self._component.settings.command_queue
-        return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
     def _sentry_scope(self, item: DecodedMessage) -> AbstractContextManager[None]:
         if isinstance(self._mode, RunHandlers):
@@ -421,7 +420,8 @@ class BatchTransaction:
         return entry, decision
 
     def _log_settled(self, item: DecodedMessage, result: CommandResult) -> None:
-        log.debug(**command_log_line(self._component, item, "command settled", ending=result))
+        if self._logs_commands:
+            log.debug(**command_log_line(self._component, item, "command settled", ending=result))
 
     def _watch_holders(self, wait_lists: WaitLists) -> None:
         """Find out whether the rows that commands have long been waiting for are busy."""
@@ -510,22 +510,22 @@ def _lock_rows_of_duplicates(
     return list(filterfalse(is_blocked, items)), list(filter(is_blocked, items))
 
 
-def _build_result(
-    read: Read, settlement: Settlement, settled: Sequence[tuple[DecodedMessage, CommandResult]]
+def build_result(
+    read: Read,
+    settlement: Settlement,
+    settled: Sequence[tuple[DecodedMessage, CommandResult]],
+    unfinished: MessageBatch,
 ) -> BatchResult:
     locked = read.locked
-    waited_seconds = locked.waited_seconds
-    if locked.service_locks:
-        waited_seconds += locked.service_locks.waited_seconds
     return BatchResult(
         settled,
-        unfinished=read.items[len(settled) :],
+        unfinished=unfinished,
         skipped_rows=locked.skipped_rows,
         blocked_duplicates=read.blocked_duplicates,
         joined_ready_lists=read.wait_lists.joined_ready_lists,
         met_long_lock=settlement.waits.met_long_lock,
         left_to_other_shards=settlement.runner.left_to_other_shards,
-        waited_seconds=waited_seconds,
+        waited_seconds=locked.waited_seconds,
     )
 
 
@@ -545,6 +545,14 @@ def _build_context(component: Component, now: datetime) -> BatchContext:
         component.codec.internal_command_types,
         foreign_reference_finder(component),
     )
+
+
+def command_span(component: Component, item: DecodedMessage) -> AbstractContextManager[object]:
+    tracing = component.tracing
+    if not tracing.is_enabled:  # Even an empty span takes time.
+        return _NO_SPAN
+    queue = component.settings.command_queue
+    return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
 
 def showing_commands(

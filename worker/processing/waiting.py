@@ -3,9 +3,6 @@
 from uuid import UUID
 
 from persistence.batches.batch import Batch
-from persistence.engine.errors import (
-    CommandLocked,
-)
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
@@ -26,7 +23,6 @@ from worker.processing.decisions import (
 from worker.processing.decoding import (
     DecodedMessage,
 )
-from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.log_lines import FailureLog
 from worker.processing.recorder import Recorder
 from worker.processing.wait_lists import WaitLists
@@ -52,13 +48,11 @@ class Waits:
         wait_lists: WaitLists,
         failure_log: FailureLog,
         activity: Activity,
-        service_locks: ServiceLocks | None,
     ) -> None:
         self._batch = batch
         self._recorder = recorder
         self._wait_lists = wait_lists
         self._failure_log = failure_log
-        self._service_locks = service_locks
         self._now = batch.shared_time()
         self._hung_command_ids = activity.previously_hung_commands
         self.kept_row_ids: set[int] = set()
@@ -78,15 +72,6 @@ class Waits:
             case _:
                 self._store_new_row(item, entry, wait)
         return results.RETRYING
-
-    def wait_for_lock(self, item: DecodedMessage, lock: CommandLocked) -> CommandResult:
-        """Store a command of an application service that has met a lock."""
-        key = self._wait_lists.key_of(item)
-        assert key is not None
-        assert self._service_locks is not None
-        delay = self._service_locks.note_wait(item, key, lock)
-        wait = Wait(Reason.LOCK, self._batch.now() + delay, logged_error=str(lock))
-        return self.wait(item, self._batch.inbox.get(item.command_id), wait)
 
     def restore_missing_row(self, item: DecodedMessage, entry: InboxEntry) -> None:
         """Store a duplicate in the place of its waiting original, if that one's row is gone."""

@@ -2,7 +2,7 @@
 
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NoReturn
@@ -13,7 +13,9 @@ from domain.exceptions import DomainError
 from domain.ids import AggregateIdType
 from domain.introspection.annotations import signature
 from domain.messages import Command, CommandAccepted, Event, Task
+from persistence.application import is_django_connection
 from persistence.batches.batch import Batch
+from persistence.batches.service_batch import ServiceBatch
 from persistence.engine.database import Database
 from persistence.inbox.results import DUPLICATE, IGNORED, RETRYING
 from persistence.unit_of_work import UnitOfWork
@@ -26,7 +28,7 @@ from worker.composition import build_message_codec, import_definition
 from worker.definition.aggregate import Aggregate
 from worker.definition.aggregate_checks import check_handler_dependencies
 from worker.definition.component import ComponentDefinition
-from worker.definition.service import ServiceHandler
+from worker.definition.service import Service, ServiceHandler
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing.decoding import DecodedMessage
 from worker.processing.transaction import BatchResult
@@ -159,8 +161,9 @@ class Facade:
     def apply(self, item: DecodedMessage) -> Ending:
         """Apply a message at once. An exception of the project's code propagates."""
         ending = Ending()
-        with self.timeline.running(), self._django_writes.watching(item.message.type):
-            if type(item.command) in self._definition.service_commands:
+        entry = self.timeline.component.aggregate_for(item.command)
+        with self.timeline.running(), self._watching_django(entry, item):
+            if isinstance(entry, Service):
                 batch = self._apply_to_service(item, ending)
             else:
                 batch = self.timeline.create_processor().apply_at_once(item, ending)
@@ -172,8 +175,13 @@ class Facade:
             ending.error = self._error_by_command_id.get(item.command_id)
         return ending
 
+    def _watching_django(self, entry: object, item: DecodedMessage) -> AbstractContextManager[None]:
+        if isinstance(entry, Service) and is_django_connection(entry.database):
+            return nullcontext()
+        return self._django_writes.watching(item.message.type)
+
     def _apply_to_service(self, item: DecodedMessage, ending: Ending) -> BatchResult:
-        with watching_service(self.backend.database, item.message.type):
+        with watching_service(item.message.type):
             batch = self.timeline.create_processor().apply_at_once(item, ending)
         for event in ending.events:  # Its handler takes no listeners.
             if self._kind is None and not isinstance(event, CommandAccepted):
@@ -225,12 +233,17 @@ class Facade:
 
     def _create_component(self) -> Component:
         self.backend.prepare(self._definition.aggregates)
-        return _ScenarioComponent(self._definition, self.backend.database, self._create_handlers)
+        return _ScenarioComponent(
+            self._definition,
+            self.backend.database,
+            self._create_handlers,
+            self._create_service_handler,
+        )
 
     def _create_handlers(self, batch: Batch) -> Dispatcher:
         """Create the handlers for one transaction, with the test's dependencies and listeners."""
         component = self.timeline.component
-        entries = component.entries
+        entries = component.aggregates
         settings = component.settings
         if any(entry.dependencies for entry in entries):
             settings = read_test_settings(component.database)  # The test may have set a variable.
@@ -246,13 +259,21 @@ class Facade:
             entries = entries[:1]
             self.repository = self._kind.repository(UnitOfWork(batch))
         for entry in entries:
-            handler = dispatcher.handler_of(entry)
-            if not isinstance(handler, ServiceHandler):
-                self._register_listeners(handler)
+            self._register_listeners(dispatcher.handler_of(entry))
         return dispatcher
 
+    def _create_service_handler(self, service: Service, batch: ServiceBatch) -> ServiceHandler:
+        component = self.timeline.component
+        # The test may have set a variable.
+        settings = (
+            read_test_settings(component.database) if service.dependencies else component.settings
+        )
+        dependencies = {**service.call_factory(batch, settings), **self._replacements[service.name]}
+        check_handler_dependencies(service, dependencies)
+        return service.create_handler(batch, dependencies)
+
     def _check_dependencies(self, unit: UnitOfWork, settings: Settings) -> None:
-        for entry in self._definition.entries:
+        for entry in self._definition.aggregates:
             dependencies = entry.dependencies(unit, settings) if entry.dependencies else {}
             check_handler_dependencies(entry, {**dependencies, **self._replacements[entry.name]})
 
@@ -294,11 +315,16 @@ class _ScenarioComponent(Component):
         definition: ComponentDefinition,
         database: Database,
         create_handlers: Callable[[Batch], Dispatcher],
+        create_service_handler: Callable[[Service, ServiceBatch], ServiceHandler],
     ) -> None:
         settings = replace(read_test_settings(database), allowed_senders={})
         super().__init__(settings, definition, _codec_of(definition))
         self.database = database
         self._create_handlers = create_handlers
+        self._create_service_handler = create_service_handler
 
     def handlers(self, batch: Batch, heartbeat: Heartbeat = noop_heartbeat) -> Dispatcher:
         return self._create_handlers(batch)
+
+    def service_handler(self, service: Service, batch: ServiceBatch) -> ServiceHandler:
+        return self._create_service_handler(service, batch)

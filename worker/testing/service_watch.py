@@ -5,7 +5,6 @@ from contextlib import contextmanager
 from functools import partial
 
 from persistence.application import noticing_other_commits
-from persistence.engine.database import Database
 from persistence.engine.errors import CommandRefused, PersistenceError
 from worker.testing.summary import show_warning
 
@@ -21,15 +20,15 @@ _REFUSAL_ADVICE = (
 
 
 @contextmanager
-def watching_service(database: Database, command_type: str | None) -> Iterator[None]:
+def watching_service(command_type: str | None) -> Iterator[None]:
     """Warn of a commit by another engine, and explain an error that the database has raised."""
     warn = partial(show_warning, _advise_on_commit(command_type))
     try:
-        with noticing_other_commits(database, warn):
+        with noticing_other_commits(warn):
             yield
     except (PersistenceError, CommandRefused) as error:
         if error.server_message:  # The error itself quotes nothing, since it is made for the log.
-            is_refusal = isinstance(error, CommandRefused)
+            is_refusal = isinstance(error, CommandRefused) and error.is_of_values
             error.add_note(f"The database has said: {error.server_message}")
             error.add_note(_REFUSAL_ADVICE if is_refusal else _MISSING_OBJECT_ADVICE)
         raise
@@ -39,6 +38,5 @@ def _advise_on_commit(command_type: str | None) -> str:
     return (
         f"The handler of {command_type} commits by another engine. In production, a command can"
         " run again after a rollback, and each such write stays."
-        " Move the write to a task, or give that code `Session(bind=self.session.connection(),"
-        ' join_transaction_mode="create_savepoint")`.'
+        " Pass that engine as `database` of the `Service`, or move the write to a task."
     )

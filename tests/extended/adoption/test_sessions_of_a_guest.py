@@ -97,7 +97,7 @@ def test_a_full_pool_proves_nothing_if_our_own_query_had_to_wait_too(monkeypatch
     own.query_scalar.side_effect, other.query_scalar.side_effect = answer_late, time_out
     monkeypatch.setattr(poolers, "_connect_again", lambda _: other)
 
-    assert poolers.is_shared(own)
+    assert poolers.is_shared(own, poolers.pin_session(own))
 
 
 def test_no_lock_is_taken_in_a_shared_session(pooled):

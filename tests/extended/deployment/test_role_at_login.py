@@ -4,11 +4,11 @@ from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
 import pytest
+from persistence.engine.deadlock_guard import DeadlockGuard
 from sqlalchemy import make_url, text
 from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database, Transaction
-from persistence.engine.deadlock_guard import DeadlockGuard
 from tests.support.postgresql import connect
 from tests.support.waiting import wait_for
 

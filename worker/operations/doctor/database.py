@@ -15,7 +15,6 @@ from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.number_check import check_columns_keep_numbers_exact
 from persistence.schema.privileges import Grant, find_wrong_privileges
-from persistence.schema.stored_functions import functions_that_swallow_locks
 from persistence.schema.table_check import (
     check_tables_and_columns_exist,
     columns_without_recorded_parts,
@@ -34,7 +33,6 @@ _CODE_BY_ERROR_CLASS: dict[type, str] = {
     errors.SchemaOutdated: "schema-behind",
     errors.MigrationMissing: "migration-missing",
 }
-MAX_NAMED_FUNCTIONS = 20
 
 
 def explain_database_error(
@@ -190,23 +188,6 @@ def check_version_triggers(component: Component, database: Database) -> FindingI
             " row without raising its version, subscribers and expected-version miss that change.",
             "Create or enable the trigger that docs/how-to/adopt.md shows. You can do without it"
             " if every writer raises the version itself.",
-        )
-
-
-def check_stored_functions(component: Component, database: Database) -> FindingIterator:
-    """Warn about functions on PostgreSQL that can hide a lock from an application service."""
-    if not component.definition.services:
-        return
-    if names := functions_that_swallow_locks(database):
-        shown = ", ".join(names[:MAX_NAMED_FUNCTIONS])
-        if len(names) > MAX_NAMED_FUNCTIONS:
-            shown += f" and {len(names) - MAX_NAMED_FUNCTIONS:,} more"
-        yield DATABASE_CHECK_SUBJECT.warning(
-            "function-swallows-locks",
-            f"These stored functions catch every error: {shown}. If a command calls one, and that"
-            " meets a lock, the command is applied without the function's writes.",
-            "In each that your commands or their triggers call, put `WHEN lock_not_available OR"
-            " deadlock_detected THEN RAISE;` before `WHEN OTHERS`.",
         )
 
 

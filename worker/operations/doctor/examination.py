@@ -40,7 +40,6 @@ from worker.operations.doctor.database import (
     check_parts_are_recorded,
     check_schema_version,
     check_stored_aggregates_can_load,
-    check_stored_functions,
     check_version_triggers,
     examine_read_database,
     explain_database_error,
@@ -175,7 +174,6 @@ def run_database_checks(
         yield from check_postgres_maintenance_needs(reader)
     if component and reader.is_postgresql:
         yield from check_version_triggers(component, reader)
-        yield from check_stored_functions(component, reader)
     if component:
         yield from check_stored_aggregates_can_load(component, reader)
 

@@ -13,8 +13,8 @@ A lock uses up none of a command's attempts, so it never fails the command. Ther
   aggregate only in `others`, waits as for a locked row.
 - Any other row is locked, and a handler's SQL, a trigger or a foreign key meets it. A batch cannot
   skip that row. So it fails, and is split until the command is alone, which is then deferred.
-- The SQL of an application service meets a lock. Only that command is undone, and waits as for the
-  row of an aggregate. The rest of its batch waits only briefly.
+- The SQL of an application service meets a lock. Its transaction is rolled back, and the command
+  waits as for the row of an aggregate. The rest of its batch does not wait for that holder again.
 - A table of the component itself, such as `retries`, is locked. That is an outage: all commands
   wait (see `recovery.py`).
 
@@ -25,7 +25,8 @@ Each kind of rule has one home:
 | how long the next batch waits for locks             | `lock_policy.py`                 |
 | when a locked command is tried again                | `locked_commands.py`             |
 | how a row that is never free is waited for          | `busy_rows.py`                   |
-| how long application services wait, and hold rows   | `service_locks.py`               |
+| how long an application service waits               | `../jobs.py`                     |
+| how a wait is ended                                 | `persistence/engine/attendant.py` |
 | which locks and timeouts a transaction takes        | `../transaction.py`              |
 | what a command does whose aggregate was skipped     | `../decisions.py`                |
 | whether an error ends one command, or the batch     | `persistence/batches/segment.py` |

@@ -37,9 +37,9 @@ def wait_for_busy_row(
     if row.aggregate not in named:  # An earlier command of the list has needed it.
         return
     try:
-        batch.transaction.set_lock_timeout(row.wait_seconds)
+        batch.transaction.limit_lock_waits(row.wait_seconds)
         lock(*row.aggregate)
-        batch.transaction.set_lock_timeout(FURTHER_LOCK_WAIT_SECONDS)
+        batch.transaction.limit_lock_waits(FURTHER_LOCK_WAIT_SECONDS)
         for aggregate in named:
             if aggregate != row.aggregate:
                 lock(*aggregate)

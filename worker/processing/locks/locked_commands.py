@@ -29,7 +29,6 @@ TIMEOUT_COST_SECONDS = 0.3
 PAUSE_FACTOR = 25
 FORGET_AFTER_SECONDS = 60.0  # beyond the time of a command's next try
 WATCH_HOLDERS_AFTER_SECONDS = 1.0
-TRUST_ROW_VERSION_SECONDS = 30.0  # A row can change hands without an update.
 FIRST_BUSY_ROW_WAIT_SECONDS = 2.0
 MAX_BUSY_ROW_WAIT_SECONDS = 5.0
 # A row's first wait need not wait until so much of other rows' waits in vain is paid for.
@@ -118,16 +117,15 @@ class LockedCommands:
         return max(LOCK_RETRY_SECONDS, self._note_try(command_id, TIMEOUT_COST_SECONDS))
 
     def note_service_timeout(
-        self, command_id: UUID, list_key: UUID, key: AggregateKindAndId, row_version: str | None
+        self, command_id: UUID, list_key: UUID, key: AggregateKindAndId, holder: str | None
     ) -> float:
         """Record that the SQL of an application service has met a lock. Return its delay.
 
-        Nobody knows who holds the row. So the version of the row stands for its holder.
+        Nobody knows its row, so the command's key stands for that.
         """
         delay = self._note_try(command_id, TIMEOUT_COST_SECONDS)
         if self.is_watched(command_id):
-            is_trusted = monotonic() - self._commands[command_id].since < TRUST_ROW_VERSION_SECONDS
-            self.note_holders(command_id, list_key, {key: row_version if is_trusted else None})
+            self.note_holders(command_id, list_key, {key: holder})
         return delay
 
     def _note_try(self, command_id: UUID | None, cost_seconds: float) -> float:

@@ -6,11 +6,11 @@ from uuid import UUID
 
 import psycopg
 import pytest
+from persistence.schema.stored_functions import functions_that_swallow_locks, swallows_locks
 from sqlalchemy import func, select, text
 from sqlalchemy.exc import DBAPIError
 
 from domain import DomainError
-from persistence.schema.stored_functions import functions_that_swallow_locks, swallows_locks
 from tests.support.callbacks import Account, Consumer, create_tables, credit
 from tests.support.retrying import make_due
 from tests.support.waiting import wait_for

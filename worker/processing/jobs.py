@@ -1,0 +1,248 @@
+"""Runs the commands of application services, each in an ordinary transaction of its own.
+
+`sorting.py` has settled the commands of the batch that need no handler. The others are *jobs*. A
+job reads nothing again: the inbox refuses its commit if another consumer was faster. One that ends
+badly is rolled back, and a second transaction records that, before the next job of its key begins.
+"""
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from logging import DEBUG
+from time import monotonic
+from uuid import UUID
+
+from domain.exceptions import DomainError
+from persistence.batches.batch import Batch
+from persistence.batches.service_batch import ServiceBatch
+from persistence.engine import errors
+from persistence.engine.attendant import Watch
+from persistence.engine.errors import PersistenceError
+from persistence.inbox.results import APPLIED, RETRYING
+from persistence.waiting.kinds import Reason
+from worker.dispatch import Dispatcher, ProjectCodeGuard
+from worker.processing import decisions
+from worker.processing.decisions import Decision, FailAttempt, Reject, Wait
+from worker.processing.decoding import DecodedMessage
+from worker.processing.failure_texts import error_summary_without_message
+from worker.processing.locks.lock_policy import FIRST_LOCK_WAIT_SECONDS
+from worker.processing.log_lines import command_log_line, pointers_to_error
+from worker.processing.recorder import Recorder
+from worker.processing.running import Runner
+from worker.processing.sorting import Job, Sorted
+from worker.processing.transaction import (
+    MAX_FAILURES_PER_BATCH,
+    BatchResult,
+    RecordOnly,
+    RunHandlers,
+    Shared,
+    command_span,
+    run_transaction,
+    showing_commands,
+)
+from worker.runtime.logs.logger import log
+from worker.runtime.logs.standard_logging import running_command
+
+
+def run_jobs(shared: Shared, mode: RunHandlers, sorted_batch: Sorted) -> BatchResult:
+    """Run the jobs of a batch, as far as its limits allow, and return the result of all of it.
+
+    Raises:
+        PersistenceError: The database has failed before any command was settled.
+    """
+    runner = JobRunner(shared, mode, sorted_batch.reader, is_backlog=len(sorted_batch.jobs) > 1)
+    results = [sorted_batch.result]
+    left = {job.position: job.item for job in sorted_batch.jobs} | sorted_batch.later
+    blocked_keys: set[UUID] = set()
+    deadline = monotonic() + shared.max_seconds
+    with showing_commands(shared.component, shared.activity, list(left.values())):
+        for job in sorted_batch.jobs:
+            if job.key in blocked_keys:  # The next batch sorts it anew.
+                continue
+            shared.heartbeat()
+            shared.activity.begin_command(job.item.command_id)
+            try:
+                result = runner.run(job)
+            except PersistenceError as error:
+                if not any(results):
+                    raise
+                # The others must be acknowledged first. The next batch meets a lasting error again.
+                log.warning("a batch ends early", error=str(error))
+                break
+            results.append(result)
+            del left[job.position]
+            if not result or result.counts[RETRYING]:
+                blocked_keys.add(job.key)
+            if monotonic() > deadline or len(shared.unreported_errors) >= MAX_FAILURES_PER_BATCH:
+                break
+    runner.advance_wait_lists()
+    return _combine(results, [left[position] for position in sorted(left)])
+
+
+def _combine(results: Sequence[BatchResult], unfinished: Sequence[DecodedMessage]) -> BatchResult:
+    return replace(
+        results[0],
+        settled=[each for result in results for each in result.settled],
+        unfinished=unfinished,
+        skipped_rows=[each for result in results for each in result.skipped_rows],
+        next_due_at=min(filter(None, (result.next_due_at for result in results)), default=None),
+        met_long_lock=any(result.met_long_lock for result in results),
+        waited_seconds=sum(result.waited_seconds for result in results),
+    )
+
+
+class JobRunner:
+    """Runs the jobs of one batch. It keeps nothing of a running job, so threads can share it.
+
+    Args:
+        shared: What outlives the batch.
+        mode: What is done with the commands.
+        reader: The transaction that has sorted them.
+        is_backlog: Whether there are several. Their commits then send no NOTIFY.
+    """
+
+    def __init__(self, shared: Shared, mode: RunHandlers, reader: Batch, is_backlog: bool) -> None:
+        self._shared = shared
+        self._component = shared.component
+        self._mode = mode
+        self._reader = reader
+        self._is_backlog = is_backlog
+        self._long_holders: set[str] = set()
+        self._shortened_lists: set[UUID] = set()
+
+    def run(self, job: Job) -> BatchResult:
+        """Apply a job, or record why it was not applied. May raise `PersistenceError`."""
+        item = job.item
+        busy_row = self._mode.lock_policy.busy_row
+        if busy_row and busy_row.list_key == job.key:
+            watch = Watch(busy_row.wait_seconds)
+        else:
+            watch = Watch(FIRST_LOCK_WAIT_SECONDS, self._long_holders)
+        started_at = monotonic()
+        try:
+            with (
+                command_span(self._component, item),
+                self._shared.sentry_scopes.begin(item.command_id),
+            ):
+                result = self._apply(job, watch)
+        except errors.CommandLocked as lock:
+            seconds = monotonic() - started_at
+            result = self._record(item, self._wait_for_lock(job, lock, watch, seconds))
+            return replace(result, waited_seconds=seconds)
+        except Exception as error:  # A bug in a handler can raise anything.
+            result = self._record(item, self._decide_about(item, error))
+        self._shared.spoilt_command_ids.discard(item.command_id)
+        return result
+
+    def advance_wait_lists(self) -> None:
+        """Make the next command due in each list that a job has left."""
+        if not self._shortened_lists:
+            return
+        # The scheduler's sweep finds them otherwise, as it does after a crash.
+        with suppress(PersistenceError), self._component.open_batch() as batch:
+            batch.waiting.shortened_lists.update(self._shortened_lists)
+            batch.commit()
+
+    # Its own transaction
+
+    def _apply(self, job: Job, watch: Watch) -> BatchResult:
+        item = job.item
+        assert item.command_id is not None
+        running = running_command.set((item.command_id, item.message.type))
+        try:
+            with self._component.open_service_batch(job.service, watch) as batch:
+                batch.take_over(self._reader, item.command_id)
+                batch.fix_time()
+                with batch.hold.running():
+                    self._handle(job, batch)
+                self._note_commit(item, batch)
+                self._call_hooks(item, batch.hold.hooks)
+        finally:
+            running_command.reset(running)
+        return BatchResult([(item, APPLIED)], next_due_at=batch.waiting.next_due_at)
+
+    def _handle(self, job: Job, batch: ServiceBatch) -> None:
+        """Call the handler and the reactions, add our rows, and commit."""
+        component = self._component
+        item = job.item
+        is_stray_row = not decisions.is_awaited_attempt(item, batch.inbox.get(item.command_id))
+        stray_row_ids = [item.row.id] if item.row and is_stray_row else []
+        if stray_row_ids:
+            item = item._replace(row=None)
+        recorder = Recorder(batch, component)
+        dispatcher = Dispatcher.without_handlers(component.settings, batch)
+        runner = Runner(batch, component, dispatcher, recorder, self._mode.observer)
+        outcome, details = runner.run_service(job.service, item, job.expected_version)
+        recorder.record_applied(item, outcome, details)
+        deletions = [batch.incoming.deletion_of(item.incoming.id)] if item.incoming else []
+        with batch.committing(component.settings.database_deadline):
+            if stray_row_ids:
+                batch.waiting.delete_by_ids(stray_row_ids)
+            batch.write_together(deletions, notifies=not self._is_backlog)
+
+    def _note_commit(self, item: DecodedMessage, batch: ServiceBatch) -> None:
+        if self._is_backlog:
+            batch.notify_soon()
+        if item.row:
+            self._shortened_lists |= batch.waiting.shortened_lists
+            self._shared.locked_commands.forget(item.command_id)
+            self._shared.activity.crash_counts.forget([item.row.id])
+        if self._mode.observer is None and log.is_enabled_for(DEBUG):
+            log.debug(**command_log_line(self._component, item, "command settled", ending=APPLIED))
+
+    def _call_hooks(self, item: DecodedMessage, hooks: Sequence[Callable[[], object]]) -> None:
+        """Call what has waited for the commit. The command is applied, whatever these do."""
+        for hook in hooks:
+            try:
+                with ProjectCodeGuard():
+                    hook()
+            except Exception as error:  # Project code can raise anything.
+                self._report_failed_hook(item, error)
+
+    def _report_failed_hook(self, item: DecodedMessage, error: Exception) -> None:
+        line = command_log_line(self._component, item, "a hook has failed after the commit")
+        pointers = pointers_to_error(error, item.command_id)
+        del pointers["see"]  # Nothing is stored of this error.
+        log.error(**line, error=error_summary_without_message(error), **pointers)
+
+    # The second transaction
+
+    def _decide_about(self, item: DecodedMessage, error: Exception) -> Decision:
+        """Decide about a job that was rolled back. Raise if the database may be the cause."""
+        spoilt_ids = self._shared.spoilt_command_ids
+        match error:
+            case DomainError():
+                return Reject(error)
+            case errors.NotReproducible():
+                return FailAttempt(error, is_final=True)
+            case errors.ConnectionSpoilt() if item.command_id in spoilt_ids:
+                # In a real outage, this cannot be recorded either.
+                return FailAttempt(errors.CommandRefused(error).with_traceback(error.__traceback__))
+            case errors.ConnectionSpoilt():
+                spoilt_ids.add(item.command_id)
+                raise error
+            case PersistenceError():
+                raise error
+        return FailAttempt(error)
+
+    def _wait_for_lock(
+        self, job: Job, lock: errors.CommandLocked, watch: Watch, seconds: float
+    ) -> Wait:
+        item = job.item
+        assert item.command_id is not None
+        assert item.command is not None
+        locked_commands = self._shared.locked_commands
+        if busy_row := self._mode.lock_policy.busy_row:
+            locked_commands.note_vain_wait(busy_row, seconds)
+        key = job.service.name, job.service.key(item.command)
+        delay = locked_commands.note_service_timeout(item.command_id, job.key, key, watch.holder)
+        due_at = self._component.database.now() + timedelta(seconds=delay)
+        return Wait(Reason.LOCK, due_at, logged_error=str(lock))
+
+    def _record(self, item: DecodedMessage, decision: Decision) -> BatchResult:
+        """Carry out a decision on our own connection, unless the command has been settled since."""
+        decide = partial(decisions.decide_after_rollback, decision=decision)
+        mode = RecordOnly(decide, observer=self._mode.observer, has_aggregates=False)
+        return run_transaction(self._shared, [item], mode)
