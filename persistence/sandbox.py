@@ -13,7 +13,8 @@ import sqlalchemy as sa
 from sqlalchemy.engine.default import DefaultExecutionContext
 
 from persistence.engine.database import Database
-from persistence.held.engines import is_held
+from persistence.held.django import is_django_connection
+from persistence.held.engines import engine_of, is_held
 from persistence.held.hold import current_hold
 from persistence.held.transactions import CHECK_DEFERRED_CONSTRAINTS
 
@@ -31,8 +32,14 @@ def open_sandbox(database: Database) -> Iterator[Sandbox]:
             yield sandbox
 
 
-def is_inside_sandbox(engine: sa.Engine, url: sa.URL) -> bool:
-    """Tell whether the sandbox of the database with this URL would take an engine's connections."""
+def would_lead(database: Database, source: Any) -> bool:
+    """Tell whether a database's sandbox would take the `database` of an application service."""
+    if source is None:
+        return True
+    return not is_django_connection(source) and _is_for_sandbox(engine_of(source), database.url)
+
+
+def _is_for_sandbox(engine: sa.Engine, url: sa.URL) -> bool:
     has_same_driver = engine.driver == url.get_driver_name()
     return has_same_driver and engine.url.set(drivername=url.drivername) == url
 
@@ -45,7 +52,7 @@ def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     initialized = WeakSet[sa.Engine]()
 
     def connect_inside(engine: sa.Engine) -> sa.PoolProxiedConnection:
-        if is_held(engine) or not is_inside_sandbox(engine, url):
+        if is_held(engine) or not _is_for_sandbox(engine, url):
             return connect(engine)
         if engine not in initialized:  # A dialect learns about the server from a real connection.
             with patch.object(DefaultExecutionContext, "create_cursor", create_cursor):
@@ -56,7 +63,7 @@ def _leading_engines_into(sandbox: Sandbox, url: sa.URL) -> Iterator[None]:
     def create_cursor_inside(context: DefaultExecutionContext) -> Any:
         connection = context.root_connection
         is_inside = isinstance(connection.connection.dbapi_connection, _NestedConnection)
-        if not (is_inside or current_hold()) and is_inside_sandbox(connection.engine, url):
+        if not (is_inside or current_hold()) and _is_for_sandbox(connection.engine, url):
             raise RuntimeError(
                 "This session or connection was opened before `explore`, so it would not see the"
                 " steps. Close it first, or open another one inside `check`."

@@ -1,7 +1,8 @@
-"""`python -m benchmarks.services [ROUNDS]`: the cost of a command in both consumers."""
+"""`python -m benchmarks.services [ROUNDS]`: the cost of a command in each consumer."""
 
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from functools import partial
 from statistics import median
 from threading import Barrier
@@ -14,7 +15,7 @@ from benchmarks.databases import empty_database
 from benchmarks.processes import cpu_seconds
 from benchmarks.servers import Servers, delayed, servers
 from benchmarks.stage import Stage, stage
-from benchmarks.systems import CONSUMER, Program, System
+from benchmarks.systems import CONSUMER, RELAY, Program, System
 from benchmarks.throughput import until
 from benchmarks.verify import NotDone
 from benchmarks.workload import Workload
@@ -24,17 +25,22 @@ FEW_COMMANDS = Workload(commands=2_000, entities=1_000)
 DELAY_MS = 1
 POLL_SECONDS = 0.1
 
-_PLAIN_PROGRAM = Program(
-    role="consumer",
-    arguments=(sys.executable, "-m", "benchmarks.services.plain_consumer"),
-    ready="ready",
-)
+
+def _hand_written(name: str, module: str) -> System:
+    arguments = (sys.executable, "-m", f"benchmarks.services.{module}")
+    program = Program(role="consumer", arguments=arguments, ready="ready")
+    return System(name=name, programs=(program,))
+
+
 OURS = System(
     name="application service",
     programs=(CONSUMER,),
     environment={"AGGREGATES": "benchmarks.services.component"},
 )
-PLAIN = System(name="pika and SQLAlchemy", programs=(_PLAIN_PROGRAM,))
+OURS_WITH_RELAY = replace(OURS, name="application service and relay", programs=(CONSUMER, RELAY))
+PLAIN = _hand_written("pika and SQLAlchemy", "plain_consumer")
+WITH_OUTBOX = _hand_written("pika and SQLAlchemy, with inbox and outbox", "outbox_consumer")
+_PUBLISHING = (OURS_WITH_RELAY, WITH_OUTBOX)
 _CREATE_REVISIONS = """
     CREATE TABLE revisions (
         id serial PRIMARY KEY, entity_id uuid NOT NULL REFERENCES entities, value text NOT NULL
@@ -74,8 +80,9 @@ def measure(system: System, running: Servers, workload: Workload, start: Barrier
         def count() -> int:
             return int(session.execute("SELECT count(*) FROM revisions").fetchall()[0][0])
 
-        with here.processes() as (consumer,):
-            consumer.start()
+        with here.processes() as (consumer, *relays):
+            for process in (*relays, consumer):
+                process.start()
             readings = []
             for total in (len(workload) // 10, len(workload)):
                 until(count, total, lambda _: None, POLL_SECONDS)
@@ -99,6 +106,13 @@ def compare_cpu(running: Servers) -> list[Cost]:
         return list(threads.map(run, (OURS, PLAIN)))
 
 
+def compare_rates(running: Servers) -> list[Cost]:
+    """Do the same for those that publish an event for each command."""
+    run = partial(measure, running=running, workload=FEW_COMMANDS, start=Barrier(2))
+    with ThreadPoolExecutor(2) as threads:
+        return list(threads.map(run, _PUBLISHING))
+
+
 def main(round_count: int) -> None:
     with servers(print) as running, empty_database(running):
         rounds = [compare_cpu(running) for _ in range(round_count)]
@@ -112,6 +126,9 @@ def main(round_count: int) -> None:
                 f" {DELAY_MS} ms away, {1 / far.seconds:,.0f}/s"
                 f" in {far.round_trips:.2f} round trips"
             )
+        with delayed(running, DELAY_MS) as distant:
+            for system, cost in zip(_PUBLISHING, compare_rates(distant), strict=True):
+                print(f"{system.name}: {DELAY_MS} ms away, {1 / cost.seconds:,.0f}/s")
     ratios = [ours.cpu_seconds / plain.cpu_seconds for ours, plain in rounds]
     print(f"Ratio of the CPU: {median(ratios):.2f}, from {min(ratios):.2f} to {max(ratios):.2f}")
 

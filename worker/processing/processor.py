@@ -86,6 +86,7 @@ class Processor:
             self.locked_commands,
             self.unreported_errors,
             component.settings.batch_seconds,
+            component.settings.database_deadline,
         )
 
     # Operations

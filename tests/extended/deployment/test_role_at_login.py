@@ -4,11 +4,11 @@ from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
 import pytest
-from persistence.engine.deadlock_guard import DeadlockGuard
 from sqlalchemy import make_url, text
 from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database, Transaction
+from persistence.engine.errors import LOCK_WAIT_CANCELLED
 from tests.support.postgresql import connect
 from tests.support.waiting import wait_for
 
@@ -32,7 +32,7 @@ def url(request, postgresql_database):
         administrator.exec_driver_sql(f"DROP ROLE {user}, {user}_group")
 
 
-def test_the_guard_cancels_the_statement_of_its_own_user(url):
+def test_the_attendant_cancels_the_statement_of_its_own_user(url):
     with Database(url) as database, connect(url) as application, ThreadPoolExecutor(1) as threads:
         pid = application.scalar(text("SELECT pg_backend_pid()"))
         application.exec_driver_sql(f"BEGIN; {LOCK.format(1)}")
@@ -41,6 +41,6 @@ def test_the_guard_cancels_the_statement_of_its_own_user(url):
             ours.exec_driver_sql(LOCK.format(2))
             threads.submit(application.exec_driver_sql, LOCK.format(2))
             wait_for(lambda: ours.scalar(IS_WAITING, {"pid": pid}), "the application's wait")
-            with pytest.raises(DBAPIError) as raised, DeadlockGuard(transaction) as guard:
+            transaction.limit_lock_waits(3600)
+            with pytest.raises(DBAPIError, match=LOCK_WAIT_CANCELLED):
                 ours.exec_driver_sql(LOCK.format(1))
-    assert guard.has_caused(raised.value.orig)

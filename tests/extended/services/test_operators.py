@@ -12,7 +12,7 @@ from persistence.tables import dead_letters, outbox
 from tests.sample import purses, with_purse_aggregate, with_services
 from tests.sample.purses import Book
 from tests.sample.things import THING
-from tests.support import interpreter, pages
+from tests.support import interpreter
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
 from tests.support.console import console
@@ -214,25 +214,12 @@ def test_the_client_and_send_get_an_outcome_without_a_version(
     assert refused.body["code"] == "version-conflict"
 
 
-def test_the_doctor_names_a_function_until_the_advice_is_followed(
-    make_system, migrated_postgresql_url
-):
+def test_the_doctor_names_the_services(make_system, migrated_postgresql_url):
     system = make_system(
         migrated_postgresql_url,
         AGGREGATES=with_services.__name__,
         MANAGEMENT_URL="http://127.0.0.1:1",
     )
-    create = (
-        "CREATE OR REPLACE FUNCTION tolerant() RETURNS void LANGUAGE plpgsql AS $$ BEGIN {} END $$"
-    )
-
-    def findings():
-        result = interpreter.run(["worker", "doctor", "--json"], system._environment)
-        return json.loads(result.stdout)["findings"]
-
-    system.execute(create.format("EXCEPTION WHEN OTHERS THEN"))
-    before = findings()
-    assert with_code(before, "function-swallows-locks", "tolerant")
-    assert with_code(before, "settings-valid", "Application services: purse, transfer, chore.")
-    system.execute(create.format(pages.example("how-to/application-service.md", "raise again")))
-    assert with_code(findings(), "function-swallows-locks") == []
+    result = interpreter.run(["worker", "doctor", "--json"], system._environment)
+    findings = json.loads(result.stdout)["findings"]
+    assert with_code(findings, "settings-valid", "Application services: purse, transfer, chore.")

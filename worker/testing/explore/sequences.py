@@ -12,7 +12,7 @@ import pytest
 
 from domain.exceptions import DomainError
 from domain.messages import Command
-from persistence.sandbox import Sandbox, open_sandbox
+from persistence.sandbox import Sandbox, open_sandbox, would_lead
 from worker.testing.backends import reading_settings_once
 from worker.testing.explore.process_steps import (
     Message,
@@ -89,6 +89,13 @@ def open_runner(
             "A command that a client has sent with a date or a connection is still waiting."
             " Apply it by `advance` before `explore`, or pass it in `commands` instead."
         )
+    for service in timeline.component.definition.services:
+        if not would_lead(timeline.component.database, service.database):
+            raise ValueError(
+                f"`explore` could not undo the commands of {service.name}. Its `database` must be"
+                " one of SQLAlchemy, with psycopg 3 or SQLite, and have the URL of the fixture"
+                " `world_database_url`."
+            )
     until = datetime.max.replace(tzinfo=UTC) if within is None else timeline.now + within
     with open_sandbox(timeline.component.database) as sandbox:
         runner = Runner(world, sandbox, check, results, until)

@@ -2,26 +2,29 @@
 
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import psycopg
 import pytest
-from persistence.schema.stored_functions import functions_that_swallow_locks, swallows_locks
 from sqlalchemy import func, select, text
 from sqlalchemy.exc import DBAPIError
 
 from domain import DomainError
+from persistence.engine.attendant import Attendant
+from persistence.engine.errors import DatabaseTimeout
+from persistence.outbox.store import relay_lock_and_channel_name
 from tests.support.callbacks import Account, Consumer, create_tables, credit
+from tests.support.messages import CREATE
 from tests.support.retrying import make_due
 from tests.support.waiting import wait_for
+from worker.processing import jobs
 from worker.processing.locks import locked_commands
 
 LOCK_SQL = "SELECT FROM app_accounts WHERE id = {} FOR UPDATE"
-ADVISED_HANDLER = "WHEN lock_not_available OR deadlock_detected THEN RAISE;"
-CAREFUL_FUNCTION = """
-    CREATE FUNCTION careful() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+TOLERANT_FUNCTION = """
+    CREATE FUNCTION tolerant() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
         UPDATE app_accounts SET balance = balance + 1 WHERE id = 1;
-    EXCEPTION {} WHEN OTHERS THEN NULL;
+    EXCEPTION WHEN OTHERS THEN NULL;
     END $$
 """
 
@@ -80,7 +83,7 @@ def without_waiting(handler):
 
 
 def by_function(handler):
-    handler.session.execute(select(func.careful()))
+    handler.session.execute(select(func.tolerant()))
 
 
 @pytest.mark.parametrize(
@@ -97,7 +100,7 @@ def by_function(handler):
     ],
 )
 def test_the_command_is_undone_and_holds_back_only_its_key(consumer, application, meet_lock):
-    consumer.database.write(text(CAREFUL_FUNCTION.format(ADVISED_HANDLER)))
+    consumer.database.write(text(TOLERANT_FUNCTION))
 
     def body(handler):
         credit(2)(handler)
@@ -106,7 +109,7 @@ def test_the_command_is_undone_and_holds_back_only_its_key(consumer, application
     consumer.send(body, key=7)
     consumer.send(credit(2), key=7)
     consumer.send(credit(3), key=8)
-    assert consumer.settle() == [3]
+    consumer.settle()
     assert consumer.statuses() == ["retrying", "retrying", "applied"]
     assert [row["reason"] for row in consumer.waiting()] == ["lock", "turn"]
     assert consumer.balances() == [10, 10, 11]
@@ -126,36 +129,40 @@ def test_a_handler_that_has_asked_not_to_wait_may_reject(consumer, application):
     assert consumer.run(body) == ["rejected"]
 
 
-def test_after_a_lock_the_rest_of_the_batch_waits_briefly(consumer, application):
+def test_no_lock_timeout_is_set(consumer):
     timeouts = []
-
-    def show(handler):
-        timeouts.append(handler.session.scalar(text("SHOW lock_timeout")))
-
-    consumer.run(credit(), show)
-    consumer.run(show)
-    assert timeouts == ["10ms", "200ms"]
+    consumer.run(lambda handler: timeouts.append(handler.session.scalar(text("SHOW lock_timeout"))))
+    assert timeouts == ["0"]
 
 
-@pytest.mark.parametrize(
-    "change",
-    [
-        text("SET LOCAL lock_timeout = 0"),
-        text("SELECT set_config('lock_timeout', '0', true)"),
-        select(func.set_config("lock_timeout", "0", True)),
-    ],
-)
-def test_the_lock_timeout_of_a_handler_ends_with_its_command(consumer, monkeypatch, change):
-    monkeypatch.setattr("worker.processing.locks.service_locks.MAX_HOLDING_SECONDS", 60)
-    timeouts = []
+def test_a_holder_that_has_outlasted_one_wait_gets_no_second(consumer, application, monkeypatch):
+    def have_patience_from_now_on(handler):
+        monkeypatch.setattr(jobs, "FIRST_LOCK_WAIT_SECONDS", 3600)
 
-    def body(handler):
-        # The name is a parameter, since a statement that has it in its text causes a reset.
-        timeouts.append(handler.session.scalar(select(func.current_setting("lock_timeout"))))
-        handler.session.execute(change)
+    assert consumer.run(credit(), have_patience_from_now_on, credit()) == [
+        "retrying",
+        "applied",
+        "retrying",
+    ]
 
-    consumer.run(body, body)
-    assert timeouts == ["200ms", "200ms"]
+
+@pytest.mark.parametrize("code", ["40001", "40P01", "55P03", "53100", "25006"])
+def test_an_error_that_a_function_raises_is_neither_a_lock_nor_an_outage(consumer, code):
+    block = text(f"DO $$ BEGIN RAISE EXCEPTION USING ERRCODE = '{code}'; END $$")
+    assert consumer.run(lambda handler: handler.session.execute(block)) == ["failed"]
+
+
+def test_a_wait_that_the_attendant_cannot_see_ends_as_an_outage(consumer, application, monkeypatch):
+    def refuse():
+        raise psycopg.OperationalError("too many connections")
+
+    monkeypatch.setattr(consumer.database, "attendant", Attendant(refuse, deadline=0.2))
+    consumer.send(credit())
+    with pytest.raises(DatabaseTimeout):
+        consumer.step()
+    application.rollback()
+    assert consumer.run() == ["applied"]
+    assert consumer.balances() == [11, 10, 10]
 
 
 def tries_until_busy(consumer, between):
@@ -168,44 +175,33 @@ def tries_until_busy(consumer, between):
     return False
 
 
-def test_only_a_row_that_changes_is_busy(consumer, application, monkeypatch):
+def test_only_a_row_that_changes_hands_is_busy(consumer, application, monkeypatch):
     monkeypatch.setattr(locked_commands, "WATCH_HOLDERS_AFTER_SECONDS", 0)
 
-    def update_and_hold_again():
-        application.execute("UPDATE app_accounts SET balance = balance WHERE id = 1")
+    def hold_again():
         application.commit()
         application.execute(LOCK_SQL.format(1))
 
     assert consumer.run(credit()) == ["retrying"]
     assert not tries_until_busy(consumer, between=lambda: None)
-    assert tries_until_busy(consumer, between=update_and_hold_again)
-    monkeypatch.setattr(locked_commands, "TRUST_ROW_VERSION_SECONDS", 0)
-    assert tries_until_busy(consumer, between=lambda: None)
+    assert tries_until_busy(consumer, between=hold_again)
 
 
-def test_in_a_long_wait_the_command_gives_way_in_a_deadlock(consumer, application, monkeypatch):
-    monkeypatch.setattr(locked_commands, "WATCH_HOLDERS_AFTER_SECONDS", 0)
-    monkeypatch.setattr(locked_commands, "TRUST_ROW_VERSION_SECONDS", 0)
-    # Only the guard can end that wait in time.
-    monkeypatch.setattr(locked_commands, "FIRST_BUSY_ROW_WAIT_SECONDS", 5)
+def test_the_command_gives_way_in_a_deadlock_at_once(consumer, application, monkeypatch):
+    monkeypatch.setattr(jobs, "FIRST_LOCK_WAIT_SECONDS", 3600)
     application.execute("SET deadlock_timeout = '1 h'")
-    errors, waits = [], []
+    waits = []
 
     def body(handler):
         credit(2)(handler)
         handler.session.execute(text("SET LOCAL deadlock_timeout = '1 h'"))
-        if handler.session.scalar(text("SHOW lock_timeout")) == "5s":
+        if not waits:
             waits.append(threads.submit(application.execute, LOCK_SQL.format(2)))
-        try:
-            credit(1)(handler)
-        except DBAPIError as error:
-            errors.append(type(error.orig))
+        credit(1)(handler)
 
     with ThreadPoolExecutor(1) as threads:
         consumer.run(body)
-        wait_for(lambda: retry(consumer) and waits, "a long wait")
         waits[0].result(timeout=30)
-    assert errors[-1] is psycopg.errors.QueryCanceled
     assert [(row["command_id"], row["reason"]) for row in consumer.waiting()] == [
         (UUID(int=1), "lock")
     ]
@@ -214,25 +210,41 @@ def test_in_a_long_wait_the_command_gives_way_in_a_deadlock(consumer, applicatio
     assert consumer.balances() == [11, 11, 10]
 
 
-def test_a_function_that_catches_every_error_is_named(postgresql):
-    assert functions_that_swallow_locks(postgresql) == []
-    postgresql.write(text(CAREFUL_FUNCTION.format("")))
-    assert functions_that_swallow_locks(postgresql) == ["careful"]
+@pytest.mark.parametrize("kind", ["TRIGGER", "CONSTRAINT TRIGGER"])
+def test_the_trigger_of_an_aggregate_cannot_swallow_a_lock(consumer, application, kind):
+    when = "INITIALLY DEFERRED" if "CONSTRAINT" in kind else ""
+    consumer.database.write(text(TOLERANT_FUNCTION))
+    consumer.database.write(
+        text(f"""
+            CREATE FUNCTION count_thing() RETURNS trigger LANGUAGE plpgsql
+            AS $$ BEGIN PERFORM tolerant(); RETURN NULL; END $$;
+            CREATE {kind} counting AFTER INSERT ON sample_things {when}
+            FOR EACH ROW EXECUTE FUNCTION count_thing()
+        """)
+    )
+    consumer.send_command(CREATE, {"thing_id": str(uuid4())})
+    assert consumer.run() == ["retrying"]
+    application.rollback()
+    wait_for(lambda: not retry(consumer) and not consumer.waiting(), "the command")
+    assert consumer.statuses() == ["applied"]
+    assert consumer.balances() == [11, 10, 10]
 
 
-@pytest.mark.parametrize(
-    ("handlers", "swallows"),
-    [
-        ("when others then return null;", True),
-        ("WHEN unique_violation THEN RAISE; WHEN OTHERS THEN NULL;", True),
-        ("WHEN unique_violation OR OTHERS THEN RAISE EXCEPTION 'no';", True),
-        ("WHEN OTHERS THEN IF is_serious THEN RAISE; END IF;", True),
-        ("WHEN OTHERS THEN NULL; -- RAISE;", True),
-        (f"{ADVISED_HANDLER} WHEN OTHERS THEN NULL; END; BEGIN EXCEPTION WHEN OTHERS THEN", True),
-        (f"{ADVISED_HANDLER} WHEN OTHERS THEN NULL;", False),
-        ("WHEN OTHERS THEN RAISE NOTICE 'failed'; RAISE;", False),
-        ("WHEN unique_violation THEN PERFORM others();", False),
-    ],
-)
-def test_a_handler_that_raises_again_swallows_nothing(handlers, swallows):
-    assert swallows_locks(f"BEGIN PERFORM 1; EXCEPTION {handlers} END") == swallows
+def test_a_backlog_wakes_the_relay_without_notifying_in_its_commits(consumer, application):
+    application.rollback()
+    application.autocommit = True
+    channel = relay_lock_and_channel_name(consumer.component.settings.component_name)
+    application.execute(f'LISTEN "{channel}"')
+    pids = []
+
+    def body(handler):
+        pids.append(handler.session.scalar(select(func.pg_backend_pid())))
+
+    def next_notification():
+        first, *_ = application.notifies(timeout=30, stop_after=1)
+        return first
+
+    consumer.run(body)
+    assert next_notification().pid == pids[0]
+    consumer.run(body, body)
+    assert next_notification().pid not in pids
