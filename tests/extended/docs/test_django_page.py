@@ -144,6 +144,20 @@ def test_early_call(top_up):
         with pytest.raises(RuntimeError, match="transaction that is still open"):
             client.call(top_up)
 """
+TESTS_OF_THE_SERVICE = """
+import pytest
+from django.core import mail
+
+from cards.models import GiftCard
+from shop.component import Pay
+
+@pytest.mark.parametrize(("cents", "balance", "mails"), [(3, 2, ["It has 2 cents."]), (6, 5, [])])
+def test_payment(world, cents, balance, mails):
+    card = GiftCard.objects.create(email="ann@example.com", balance=5)
+    world.handle(Pay(card_id=card.id, cents=cents))
+    assert GiftCard.objects.get().balance == balance
+    assert [message.body for message in mail.outbox] == mails
+"""
 
 
 @pytest.fixture
@@ -175,7 +189,7 @@ def run_in_django(reader: Reader, script: str) -> None:
 def follow_page(reader: Reader, **servers: str) -> None:
     """Follow the steps. The servers are named only where the page does so, after its test."""
     for block in pages.blocks(PAGE):
-        if block.argument in ("waiting-view", "async-task"):
+        if block.argument in ("waiting-view", "service", "async-task"):
             continue
         reader.follow([block])
         if block.text.startswith("pytest "):
@@ -236,6 +250,15 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         wait_for(lambda: "It has 501 cents." in mails(), "the mail of the next attempt")
         reader.run(top_up)
         wait_for(lambda: "It has 502 cents." in mails(), "the mail of a later task")
+        reader.stop()
+
+        append(reader, "shop/component.py", pages.example(PAGE, "service"))
+        append(reader, "cards/test_paying.py", TESTS_OF_THE_SERVICE)
+        assert "2 passed in" in reader.call("pytest", "cards/test_paying.py").stdout
+        reader.start(pages.example(PAGE, "keeps running"))
+        reader.run(f"python -m shop send payment.Pay card_id={card_id} cents=100 --wait")
+        wait_for(lambda: "It has 402 cents." in mails(), "the mail of `on_commit`")
+        assert rows("SELECT balance FROM cards_giftcard") == [(402,)]
         reader.stop()
 
     reader.run("python manage.py migrate cards 0001")

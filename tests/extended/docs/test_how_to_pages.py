@@ -46,7 +46,7 @@ EXAMPLES_WITH_OWN_TESTS = (
     "other kind",
     # tests/extended/services runs these.
     "joined session",
-    "raise again",
+    "sessionmaker",
     "stored function",
     "conftest",
 )

@@ -201,19 +201,83 @@ def test_rejection(world, cents):
 """
 
 
-def test_a_stored_function_is_tested_as_the_page_shows(project, postgresql_database):
+@pytest.fixture
+def prepared_project(project, postgresql_database):
+    """The project, with the page's `conftest.py` and a database that has its tables."""
     models = {}
     exec(pages.files(PAGE)["shop/models.py"], models)
     with connect(postgresql_database) as connection:
         models["Base"].metadata.create_all(connection)
         connection.execute(text(WITHDRAW))
+    project.write("tests/conftest.py", CONFTEST_IMPORTS + pages.example(PAGE, "conftest"))
+    project.variables["TEST_DATABASE_URL"] = postgresql_database
+    return project
+
+
+def test_a_stored_function_is_tested_as_the_page_shows(prepared_project):
+    project = prepared_project
     call = indent(pages.example(PAGE, "stored function"), " " * 8)
     component = pages.files(PAGE)["shop/component.py"] + WITH_FUNCTION.format(call=call)
     project.write("shop/component.py", component)
-    project.write("tests/conftest.py", CONFTEST_IMPORTS + pages.example(PAGE, "conftest"))
     project.write("tests/test_function.py", TEST_OF_FUNCTION)
-    project.variables["TEST_DATABASE_URL"] = postgresql_database
     assert "2 passed" in project.call("pytest tests/test_function.py")
+
+
+DATABASE = """
+import os
+
+from sqlalchemy import NullPool, create_engine, make_url
+from sqlalchemy.orm import sessionmaker
+
+url = make_url(os.environ["TEST_DATABASE_URL"]).set(drivername="postgresql+{driver}")
+Session = sessionmaker(create_engine(url, poolclass=NullPool))
+"""
+WITH_OWN_SESSION = """
+class Wallets(Wallets):
+    @handles(Book)
+    def book(self, command):
+        with Session.begin() as session:
+            session.add(Booking(wallet_id=command.wallet_id, cents=0))
+        change = super().book(command)
+        self.session.commit()
+        if command.cents < 0:
+            raise DomainError("Too late.")
+        return change
+
+"""
+TESTS_OF_SESSIONMAKER = """
+import pytest
+from sqlalchemy import event, insert, select
+
+from shop.component import Book
+from shop.database import Session
+from shop.models import Booking, Wallet
+
+
+@pytest.mark.parametrize(("cents", "bookings", "seen"), [(5, 2, {5}), (-5, 0, set())])
+def test_commits_and_hooks_wait_for_the_handler(world, cents, bookings, seen):
+    def look(session):
+        balances.add(world.database.read(select(Wallet.cents))[0][0])
+
+    balances = set()
+    world.execute(insert(Wallet).values(id=7, cents=0))
+    event.listen(Session, "after_commit", look)
+    world.handle(Book(wallet_id=7, cents=cents))
+    event.remove(Session, "after_commit", look)
+    assert (len(world.database.read(select(Booking.id))), balances) == (bookings, seen)
+"""
+
+
+@pytest.mark.parametrize("driver", ["psycopg", "psycopg2"])
+def test_the_sessions_of_a_sessionmaker_join_the_command(prepared_project, driver):
+    project = prepared_project
+    component = pages.files(PAGE)["shop/component.py"] + WITH_OWN_SESSION
+    project.write("shop/component.py", component + pages.example(PAGE, "sessionmaker"))
+    project.write("shop/database.py", DATABASE.format(driver=driver))
+    project.write("tests/test_sessions.py", TESTS_OF_SESSIONMAKER)
+    output = project.call("pytest tests/test_wallet.py tests/test_sessions.py")
+    assert "3 passed" in output
+    assert "another engine" not in output
 
 
 @pytest.fixture
