@@ -206,7 +206,7 @@ class Component:
 
     def open_service_batch(self, service: Service, watch: Watch | None = None) -> ServiceBatch:
         """Create a transaction on the connection of an application service, likewise."""
-        watch = watch or Watch(self.settings.database_deadline / 3)
+        watch = watch or Watch(self.database.lock_wait_seconds)
         hold = create_hold(service.database, self.database, watch)
         return ServiceBatch(hold, self.settings.component_name)
 

@@ -83,7 +83,9 @@ class Database(AbstractContextManager["Database"]):
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self.schema = schema if self.is_postgresql else None
         self._deadline = deadline
-        self.attendant = Attendant(self._connect, deadline or inf)
+        self.deadline_seconds = deadline or inf
+        self.lock_wait_seconds = lock_timeout or self.deadline_seconds / 3
+        self.attendant = Attendant(self._connect, self.deadline_seconds)
         self._folder = _working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
         self._is_read_only = read_only

@@ -177,7 +177,7 @@ class JobRunner:
         outcome, details = runner.run_service(job.service, item, job.expected_version)
         recorder.record_applied(item, outcome, details)
         deletions = [batch.incoming.deletion_of(item.incoming.id)] if item.incoming else []
-        with batch.committing(self._shared.deadline_seconds):
+        with batch.committing(component.database.deadline_seconds):
             if stray_row_ids:
                 batch.waiting.delete_by_ids(stray_row_ids)
             batch.write_together(deletions, notifies=not self._is_backlog)

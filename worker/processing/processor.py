@@ -86,7 +86,6 @@ class Processor:
             self.locked_commands,
             self.unreported_errors,
             component.settings.batch_seconds,
-            component.settings.database_deadline,
         )
 
     # Operations
@@ -97,9 +96,10 @@ class Processor:
         mode = RunHandlers(lock_policy)
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
             if cut.are_of_services:
-                result = self._apply_to_services(decoded, mode)
+                result = run_jobs(self._shared, mode, sort(self._shared, mode, decoded))
             else:
-                result = self._apply_to_aggregates(decoded, mode)
+                run = partial(run_transaction, self._shared, decoded, mode)
+                result = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
         return replace(result, unfinished=[*result.unfinished, *cut.rest]) if cut.rest else result
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
@@ -114,13 +114,14 @@ class Processor:
             wait = decisions.wait_as_suspected_poison(self._component.database.now())
             mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
-            return self._apply_to_aggregates(decoded, mode)
+            run = partial(run_transaction, self._shared, decoded, mode)
+            return self._shared.planner.run(decoded, run)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
         mode = RunHandlers(WAIT_FOR_LOCKS, decisions.decide_ahead_of_list, observer)
         if cut_batch(self._component, [item]).are_of_services:
-            return self._apply_to_services([item], mode)
+            return run_jobs(self._shared, mode, sort(self._shared, mode, [item]))
         # Without savepoints, the handler might have to run a second time.
         return run_transaction(self._shared, [item], mode, Plan(Savepoints.FULL))
 
@@ -151,15 +152,6 @@ class Processor:
     def lower_crash_counts(self) -> None:
         """Undo the precautionary increments of commands' crash counts that are still stored."""
         self._activity.crash_counts.lower_counts(self._component.database)
-
-    # The two ways
-
-    def _apply_to_aggregates(self, items: MessageBatch, mode: RunHandlers) -> BatchResult:
-        run = partial(run_transaction, self._shared, items, mode)
-        return self._shared.planner.run(items, run)  # repeats it if a shortcut fails
-
-    def _apply_to_services(self, items: MessageBatch, mode: RunHandlers) -> BatchResult:
-        return run_jobs(self._shared, mode, sort(self._shared, mode, items))
 
     # Around the transaction
 

@@ -142,7 +142,6 @@ class Shared:
         planner: Knows and learns which shortcuts are safe.
         catalogue: The facts about tables that proofs use.
         max_seconds: After this time, a batch begins no further command.
-        deadline_seconds: The time that a statement of ours may take.
         spoilt_command_ids: The commands of application services whose connection has failed once.
     """
 
@@ -154,7 +153,6 @@ class Shared:
     locked_commands: LockedCommands
     unreported_errors: deque[FailedAttempt]
     max_seconds: float
-    deadline_seconds: float
     sentry_scopes: CommandScopes = field(default_factory=CommandScopes)
     spoilt_command_ids: set[UUID | None] = field(default_factory=set)
 
@@ -240,7 +238,7 @@ class BatchTransaction:
                 batch.segment.savepoints = self._plan.savepoints
                 # First, since the project's factories may take locks.
                 waited_seconds = self._wait_if_busy(items, policy)
-                long_wait_seconds = self._shared.deadline_seconds / 3
+                long_wait_seconds = self._component.database.lock_wait_seconds
                 batch.transaction.limit_lock_waits(long_wait_seconds)
                 dispatcher = self._component.handlers(batch, self._shared.heartbeat)
                 batch.transaction.limit_lock_waits(policy.timeout or long_wait_seconds)

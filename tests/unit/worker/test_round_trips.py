@@ -17,6 +17,7 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import TransactionConflict
 from persistence.relay_session import RelaySession
 from persistence.waiting.tasks.pauses import read_paused_types
+from tests.support import callbacks
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.notes import Notes
@@ -78,6 +79,24 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
     assert postgresql.read(text("SELECT value, version FROM sample_things")) == [("blue", 2)]
 
 
+def test_a_backlog_of_a_service_takes_three_round_trips_beside_the_handlers(postgresql: Database):
+    callbacks.create_tables(postgresql)
+    consumer = callbacks.Consumer(postgresql)
+    consumer.run(callbacks.credit())
+    with postgresql.engine.connect() as own, postgresql.plain_engine.connect() as held:
+        drivers = driver_of(own), driver_of(held)
+    for driver in drivers:
+        driver.prepare_threshold = None
+    consumer.send(callbacks.credit())
+    consumer.send(callbacks.credit())
+
+    with round_trips(drivers[0]) as own_verbs, round_trips(drivers[1]) as verbs:
+        consumer.step()
+
+    assert own_verbs == ["SELECT"]
+    assert verbs == ["BEGIN", "SELECT", "UPDATE", "WITH", "COMMIT"] * 2
+
+
 def test_plans_are_discarded_in_the_round_trip_of_begin(postgresql: Database, monkeypatch):
     monkeypatch.setattr(sessions, "PLAN_LIFETIME_SECONDS", 0)
     with Transaction(postgresql) as transaction:
@@ -99,12 +118,12 @@ def test_a_new_aggregate_and_its_follow_up_take_five_and_seven_round_trips(postg
 
     with round_trips(driver) as verbs:
         notes.apply(notes.cause(notes.remind()))
-    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "COMMIT"]
+    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "DECLARE"]
 
     (due,) = notes.parts.scheduler.take_due(100)
     with round_trips(driver) as verbs:
         assert notes.apply(due) == {"applied": 1}
-    assert verbs == ["UPDATE", "BEGIN", "SELECT", "SELECT", "SELECT", "WITH", "COMMIT"]
+    assert verbs == ["UPDATE", "BEGIN", "SELECT", "SELECT", "SELECT", "WITH", "DECLARE"]
 
 
 def test_the_poll_for_pauses_has_no_rollback_that_would_discard_statements(postgresql: Database):

@@ -14,7 +14,6 @@ from sqlalchemy import event, text
 from structlog.testing import capture_logs
 
 from domain.follow_ups import FollowUp
-from persistence.batches.segment import Segment
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.databases import on_both, sqlite_by_default
@@ -279,7 +278,7 @@ def test_factories_that_share_a_cache_are_all_called_for_a_new_segment(migrated_
     subscribers.clear()  # The start has tried the factories.
     with component.database, component.open_batch() as batch:
         dispatcher = component.handlers(batch)
-        batch.begin_next_segment(Segment)
+        batch.begin_next_segment()
         dispatcher.begin_segment()
     assert list(subscribers.values()) == [["first", "second"], ["first", "second"]]
 

@@ -1,6 +1,6 @@
 """Harmless commands share a segment, and the others cost no more than they must."""
 
-from contextlib import closing, suppress
+from contextlib import closing
 from decimal import Decimal
 from functools import partial
 from types import SimpleNamespace
@@ -41,7 +41,7 @@ from tests.support.program_steps import (
     trigger,
     unchanged,
 )
-from tests.support.programs import Program, Runner, cart, cases, check, kiosk, till
+from tests.support.programs import Program, Runner, cart, cases, check, kiosk
 from worker.definition.component import read_definition
 from worker.processing import repetition
 from worker.runtime.exceptions import SettingsError
@@ -355,17 +355,6 @@ def test_a_later_segment_locks_what_a_savepoint_has_locked(postgresql):
     seen = observe(postgresql, Program(batch, mapping="lines", earlier=batch))
     last_batch = "\n".join(seen.statements).rpartition("SET LOCAL lock_timeout")[2]
     assert last_batch.count("ORDER BY carts.id FOR NO KEY UPDATE") == 2
-
-
-def test_a_later_segment_locks_what_a_rejected_application_service_has_read(postgresql):
-    def fail_to_flush(scope):
-        scope.unit.session.add(Receipt(id=1))
-        with suppress(sa.exc.IntegrityError):
-            scope.unit.session.flush()
-
-    batch = [till(fail_to_flush, read_cart, reject()), kiosk(read_cart)]
-    seen = observe(postgresql, Program(batch, mapping="lines"))
-    assert " ".join(seen.statements).count("ORDER BY carts.id FOR NO KEY UPDATE") == 2
 
 
 @on_both

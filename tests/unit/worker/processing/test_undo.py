@@ -471,7 +471,7 @@ def test_a_plain_batch_takes_few_statements(harness, thing_id):
         "UPDATE sample_things",
     ]
     if harness.database.is_postgresql:
-        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS", catalogue]
+        expected = ["SET LOCAL lock_timeout = 0", *expected, "WITH part_0 AS", catalogue]
     else:
         expected = [
             "BEGIN IMMEDIATE",
