@@ -89,7 +89,7 @@ class Settings(BrokerSettings):
             order of commands. True also declares the queue with `x-single-active-consumer`,
             which only a new queue can change. With false, all consumers work, in no order.
         prefetch_count: The largest number of unacknowledged commands that a consumer holds.
-        batch_size: The largest number of commands in one transaction.
+        batch_size: The largest number of commands in one batch.
         max_attempts: How many times a failing command is tried before it becomes a dead letter.
             Failing tasks are limited by their `retry_for` instead.
         retry_delays: The seconds between attempts. The last delay repeats, and each is lengthened

@@ -69,9 +69,9 @@ def test_messages_that_end_the_process_lose_no_other_at_a_delivery_limit_of_1(ow
     ],
 )
 @pytest.mark.parametrize(
-    ("number", "doubled_count"), [(signal.SIGTERM, 0), (signal.SIGKILL, 5)], ids=["stop", "kill"]
+    ("number", "doubled_count"), [(signal.SIGTERM, 0), (signal.SIGKILL, 1)], ids=["stop", "kill"]
 )
-def test_without_ids_a_stop_doubles_nothing_and_a_kill_one_batch_at_most(
+def test_without_ids_a_stop_doubles_nothing_and_a_kill_one_at_most(
     owner, arguments, total, rounds, number, doubled_count
 ):
     owner.declare(arguments)

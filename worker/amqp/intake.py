@@ -213,7 +213,8 @@ class EventIntake(Intake):
     @property
     def holds_first_suspects(self) -> bool:
         """Whether such suspects have arrived, and are not acknowledged yet."""
-        return False
+        oldest = next(iter(self._unacknowledged.values()), None)
+        return oldest is not None and oldest.is_suspected_poison
 
     def read_arrived(self, max_count: int) -> None:
         """Read on while events keep arriving, up to one batch, so that batches grow with load."""

@@ -250,7 +250,8 @@ class Batcher:
         wait = decisions.wait_as_suspected_poison(self._component.database.now())
         result = self._processor.defer(commands, wait)
         log.warning(
-            "stored redelivered commands that may have crashed a consumer", commands=len(commands)
+            "stored redelivered commands that may have crashed a consumer",
+            commands=len(result.settled),
         )
         return result
 

@@ -31,7 +31,7 @@ from worker.processing.locks.lock_policy import (
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
-from worker.processing.sorting import cut_batch, sort
+from worker.processing.sorting import count_until_random_id, cut_batch, sort
 from worker.processing.transaction import (
     BatchResult,
     DryRun,
@@ -100,7 +100,7 @@ class Processor:
             else:
                 run = partial(run_transaction, self._shared, decoded, mode)
                 result = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
-        return replace(result, unfinished=[*result.unfinished, *cut.rest]) if cut.rest else result
+        return _with_rest(result, cut.rest)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them.
@@ -128,8 +128,10 @@ class Processor:
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
         decide = partial(decisions.decide_deferred, wait=wait)
-        with self._counting_crashes(batch) as decoded:
-            return run_transaction(self._shared, decoded, RecordOnly(decide))
+        count = count_until_random_id(batch)
+        with self._counting_crashes(batch[:count]) as decoded:
+            result = run_transaction(self._shared, decoded, RecordOnly(decide))
+        return _with_rest(result, batch[count:])
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
@@ -194,3 +196,7 @@ class Processor:
         self._heartbeat()
         self._activity.begin_command(item.command_id)
         return self._decoder.finish_decoding(item)
+
+
+def _with_rest(result: BatchResult, rest: MessageBatch) -> BatchResult:
+    return replace(result, unfinished=[*result.unfinished, *rest]) if rest else result

@@ -69,21 +69,26 @@ class Sorted(NamedTuple):
 
 
 def cut_batch(component: Component, batch: MessageBatch) -> Cut:
-    """Take the leading commands of one kind, without decoding any.
-
-    A command with `NO_ID` is the last, because a kill doubles all such that are not acknowledged.
-    """
-    has_services = bool(component.definition.services)
+    """Take the leading commands of one kind, without decoding any."""
+    count = count_until_random_id(batch)
     are_of_services = None
+    for position, item in enumerate(batch[:count] if component.definition.services else ()):
+        if item.is_event:  # It is ignored, so it fits both kinds.
+            continue
+        is_of_service = isinstance(_entry_of(component, item), Service)
+        if are_of_services not in (None, is_of_service):
+            count = position
+            break
+        are_of_services = is_of_service
+    return Cut(batch[:count], bool(are_of_services), batch[count:])
+
+
+def count_until_random_id(batch: MessageBatch) -> int:
+    """Count the commands up to the first with `NO_ID`. A kill doubles all such of a batch."""
     for position, item in enumerate(batch):
-        if has_services and not item.is_event:
-            is_of_service = isinstance(_entry_of(component, item), Service)
-            if are_of_services not in (None, is_of_service):
-                return Cut(batch[:position], not is_of_service, batch[position:])
-            are_of_services = is_of_service
         if item.has_random_id and not item.is_event:
-            return Cut(batch[: position + 1], bool(are_of_services), batch[position + 1 :])
-    return Cut(batch, bool(are_of_services), ())
+            return position + 1
+    return len(batch)
 
 
 def _entry_of(component: Component, item: DecodedMessage) -> object:

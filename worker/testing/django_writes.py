@@ -59,4 +59,5 @@ def _advice(command_type: str | None) -> str:
         f"A handler or listener of {command_type} writes by Django's connection. In production, a"
         " command can run again after a rollback, and each such write stays."
         " Move the write to a task, or use `unit_of_work.session`: see docs/how-to/projection.md."
+        " An application service can have `database=connection` instead."
     )

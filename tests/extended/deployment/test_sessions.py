@@ -31,7 +31,7 @@ HOSTILE = {
     "default_transaction_isolation": ("serializable", "read committed"),
     "default_transaction_deferrable": ("on", "off"),
     "session_replication_role": ("replica", "origin"),
-    "DateStyle": ("German, DMY", "ISO, MDY"),
+    "DateStyle": ("German, DMY", "ISO, DMY"),
     "IntervalStyle": ("iso_8601", "postgres"),
     "TimeZone": ("Asia/Kathmandu", "UTC"),
     "client_encoding": ("LATIN1", "UTF8"),

@@ -82,6 +82,7 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
 def test_a_backlog_of_a_service_takes_three_round_trips_beside_the_handlers(postgresql: Database):
     callbacks.create_tables(postgresql)
     consumer = callbacks.Consumer(postgresql)
+    consumer.parts.scheduler.stop()
     consumer.run(callbacks.credit())
     with postgresql.engine.connect() as own, postgresql.plain_engine.connect() as held:
         drivers = driver_of(own), driver_of(held)

@@ -138,6 +138,17 @@ def test_parallel_consumers_are_refused():
         compose(settings(single_active_consumer=False), (), services=with_services.SERVICES)
 
 
+def test_parallel_consumers_may_run_a_service_without_order():
+    service = Service("label", Labels, "command_id")
+    component = compose(settings(single_active_consumer=False), (), services=[service])
+    assert component.entries == (service,)
+
+
+def test_a_database_of_another_kind_is_refused():
+    with pytest.raises(SettingsError, match="must be an `Engine`"):
+        Service("label", Labels, None, database="postgresql://localhost/shop")
+
+
 def test_an_aggregate_cannot_have_the_same_name():
     with pytest.raises(CatalogueError, match="both named thing"):
         compose(settings(), [THING], services=[Service("thing", Labels, None)])
