@@ -1,6 +1,7 @@
 """The composition root: builds the `Component` from the project's aggregate definitions."""
 
 from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
 from itertools import chain
 from uuid import UUID
 
@@ -143,7 +144,8 @@ def _try_factories(component: Component) -> None:
         with component.open_batch() as batch:
             component.handlers(batch)
         for service in component.definition.services:
-            _try_service_factory(component, service)
+            if service.database is None:  # Any program may compose, also inside a transaction.
+                _try_service_factory(component, service)
     except errors.AmbiguousDatabaseError, errors.SchemaUnavailable:
         raise  # Waiting does not bring a missing table or privilege.
     except (errors.TransactionConflict, errors.DatabaseUnavailable, errors.CommandLocked) as error:
@@ -157,7 +159,9 @@ def _try_service_factory(component: Component, service: Service) -> None:
             check_handler_dependencies(service, dependencies)
             service.create_handler(batch, dependencies)
     except errors.CommandRefused as error:
-        raise errors.StatementRefused(f"The factory of {service.name}: {error}") from None
+        raise errors.UnsuitableDatabase(
+            f"A factory of {service.name} has failed: {error}"
+        ) from None
 
 
 def check_service_databases(component: Component) -> None:
@@ -175,6 +179,10 @@ def check_service_databases(component: Component) -> None:
             " pass the engine."
         )
     component.check_service_connections()
+    for service in component.definition.services:
+        if service.database is not None:
+            with suppress(errors.CommandLocked):  # Its commands will wait for that lock.
+                _try_service_factory(component, service)
 
 
 def check_aggregate_classes(settings: Settings) -> None:
