@@ -11,6 +11,7 @@ code's commits are savepoints. Begin with `hold.py`.
 | `sessions.py`     | the ORM's sessions, and their `after_commit` hooks               |
 | `stand_ins.py`    | the connections and cursors that the code gets                   |
 | `transactions.py` | its transactions as savepoints, and what these cannot reproduce  |
+| `dirty_reads.py`  | whether one of them may read what another has not committed      |
 | `settings.py`     | its `SET LOCAL`                                                  |
 | `statements.py`   | what the text of a statement tells                               |
 | `own_use.py`      | our own statements on the held connection                        |

@@ -27,6 +27,7 @@ _NOT_FIRST_MESSAGE = (
 _LOCK_MESSAGE = "Its SQL has met a lock of another transaction."
 _MARK = "is_from_held_connection"
 _MAX_WRAPPERS = 5  # around the error of a driver
+_MAX_CHECKOUTS = 100  # for one command
 _LOCK_CODES = ("40001", "40P01", "55P03", "SQLITE_BUSY", "SQLITE_LOCKED")
 _STORAGE_CODES = ("53100", "SQLITE_FULL", "SQLITE_IOERR", "SQLITE_READONLY", "SQLITE_CANTOPEN")
 _READ_ONLY_CODE = "25006"
@@ -103,16 +104,20 @@ class HeldConnection:
 
     def _check_out(self) -> None:
         examination.require_same_kind(self.database, self._lender.dialect_name)
-        driver = self._lender.check_out()
-        try:
-            if self.database.is_postgresql:
-                self._prepare_postgresql(driver)
+        prepare = self._prepare_postgresql if self.database.is_postgresql else self._prepare_sqlite
+        for remaining_count in reversed(range(_MAX_CHECKOUTS)):
+            driver = self._lender.check_out()
+            try:
+                prepare(driver)
+            except BaseException as error:
+                # After a restart of the database, the whole pool is dead. No command pays for that.
+                was_dead = isinstance(error, Exception) and getattr(driver, "closed", False)
+                self._lender.give_back(is_spoilt=True)
+                if not (was_dead and remaining_count):
+                    raise
             else:
-                self._prepare_sqlite(driver)
-        except BaseException:
-            self._lender.give_back(is_spoilt=True)
-            raise
-        self._driver = driver
+                self._driver = driver
+                return
 
     def _prepare_sqlite(self, driver: Any) -> None:
         self.facts = examination.examine_sqlite(self.database, driver)

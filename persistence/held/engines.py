@@ -73,7 +73,7 @@ class EngineHold(Hold):
             vars(self.pool)["connect"] = partial(_connect, self.pool)
         if isinstance(self._source, scoped_session):
             self._source.remove()  # The thread's session may have a real connection.
-            self._sessions.adopt(self._source())  # The code's `Session.commit()` means this one.
+            self._sessions.adopt_shared(self._source())  # The code's `Session.commit()` means it.
         with self._sessions.following():
             yield
 

@@ -1,7 +1,7 @@
 """Follows the ORM sessions of one command, and postpones their hooks until the real commit."""
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
 from functools import cache, partial
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -18,6 +18,12 @@ _ROLLBACK_HOOK_MESSAGE = (
     " the commit."
 )
 
+_DROPPED_WRITES_MESSAGE = (
+    "The code closes or removes its scoped session with uncommitted writes, which the worker would"
+    " have committed. Call `commit` or `rollback` first."
+)
+_EXPIRED = object()
+
 _sessions_by_hold = WeakKeyDictionary[Hold, "Sessions"]()
 
 
@@ -31,6 +37,8 @@ class Sessions:
     def __init__(self, hold: Hold) -> None:
         self._hold = hold
         self._postponed: dict[Session, _PostponedHooks] = {}
+        self._connections: list[sa.Connection] = []
+        self._has_dropped_writes = False
         self.own: Session | None = None
 
     @contextmanager
@@ -52,6 +60,18 @@ class Sessions:
         vars(session)["close"] = _keep_open
         return session
 
+    def adopt_shared(self, session: Session) -> None:
+        """Adopt the session of a `scoped_session`, whose `close` and `remove` mean a rollback."""
+        self.adopt(session)
+        vars(session)["close"] = partial(self._close_shared, session)
+
+    def _close_shared(self, session: Session) -> None:
+        transactions = self._hold.transactions
+        writer_count = transactions.writer_count
+        has_objects = bool(session.new or session.dirty or session.deleted)
+        type(session).close(session)
+        self._has_dropped_writes |= has_objects or transactions.writer_count < writer_count
+
     def _get_own_bind(
         self, get_bind: Callable[..., object], *arguments: Any, **options: Any
     ) -> Any:
@@ -67,6 +87,7 @@ class Sessions:
         if not self._hold.is_stand_in(connection):
             return
         self._follow(session)
+        self._connections.append(connection)
         if _has_joined(session) and connection.in_nested_transaction():
             self._hold.transactions.note_joined_session()
 
@@ -90,6 +111,8 @@ class Sessions:
 
     def commit_own(self) -> None:
         """Commit the handler's session. Raise if another has objects that it has not written."""
+        if self._has_dropped_writes:
+            self._hold.connection.end_with(NotReproducible(_DROPPED_WRITES_MESSAGE))
         if self.own:
             self.own.expire_on_commit = False  # They could not be loaded again.
             self.own.commit()
@@ -98,6 +121,9 @@ class Sessions:
 
     def close(self) -> None:
         """Let no session keep a stand-in. After a failure, their objects have undone values."""
+        for connection in self._connections:
+            if connection.in_nested_transaction():  # It would return to a savepoint that is gone.
+                connection.invalidate()
         for session in self._postponed:
             is_left_open = session.in_transaction()
             if session is self.own or is_left_open or not self._hold.connection.is_committed:
@@ -132,16 +158,20 @@ class _PostponedHooks:
 def _call_with_loaded_values(
     listener: Callable[[Session], object], session: Session, loaded: list[tuple[object, Any]]
 ) -> None:
-    """Call a hook, which expects the session's objects as they were before they expired."""
-    expired = [(vars(each), values.keys() - vars(each).keys(), values) for each, values in loaded]
-    for attributes, names, values in expired:
-        attributes.update({name: values[name] for name in names})
-    try:
+    """Call a hook, which expects the session's objects as they were at its commit."""
+    with ExitStack() as replacements:
+        for each, values in loaded:
+            now = vars(each)
+            lost = {name: old for name, old in values.items() if now.get(name, _EXPIRED) is not old}
+            replacements.callback(_restore, now, lost.keys(), dict(now))
+            now.update(lost)
         listener(session)
-    finally:
-        for attributes, names, _ in expired:
-            for name in names:
-                attributes.pop(name, None)
+
+
+def _restore(attributes: dict[str, Any], names: Iterable[str], values: Mapping[str, Any]) -> None:
+    for name in names:
+        attributes.pop(name, None)
+    attributes.update({name: values[name] for name in names if name in values})
 
 
 def _dispatch_of(session: Session) -> Any:

@@ -62,8 +62,8 @@ class StandIn:
         value = getattr(self._held.open(), name)
         if name in _METHODS_THAT_COMMIT:
             return partial(self.refuse_method, name)
-        if name == "wait" and not self._autocommit:  # A cursor of psycopg was built on this object.
-            self.run(_OPAQUE_SQL, None, lambda: None)
+        if name == "lock":
+            return self._locking(value)
         return value
 
     def __setattr__(self, name: str, value: Any) -> None:
@@ -146,6 +146,12 @@ class StandIn:
         if commits:
             self.commit()
 
+    @contextmanager
+    def _locking(self, lock: Any) -> Iterator[None]:
+        """Enclose a statement of a psycopg cursor that was built on this object, as Django does."""
+        with self.sending_rows(_OPAQUE_SQL), lock:
+            yield
+
     def commit(self) -> None:
         self._require_open()
         transaction = self._transaction
@@ -227,7 +233,10 @@ class StandInCursor:
     def execute(self, query: Any, *arguments: Any, **options: Any) -> Self:
         parameters = arguments[0] if arguments else options.get("params", options.get("vars"))
         send = partial(self._cursor.execute, query, *arguments, **options)
-        self._run(self._text_of(query), parameters, send)
+        sql = self._text_of(query)
+        if getattr(self._cursor, "name", None):  # It lives on the server, and a rollback ends it.
+            sql = f"DECLARE named CURSOR FOR {sql}"
+        self._run(sql, parameters, send)
         return self
 
     def executemany(self, query: Any, *arguments: Any, **options: Any) -> Self:

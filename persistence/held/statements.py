@@ -33,7 +33,8 @@ class Statement(NamedTuple):
         read_names: The words that may name a table that it reads. None if it reads no table.
         calls: The words that may name a function that it calls.
         has_effect: A rollback would undo more than its writes, such as a lock.
-        chooses_read_only: It makes its transaction read-only.
+        chooses_read_only: It may make its transaction read-only.
+        sets_constraints: It changes when its transaction checks constraints.
     """
 
     kind: Kind
@@ -43,6 +44,7 @@ class Statement(NamedTuple):
     calls: frozenset[str] = frozenset()
     has_effect: bool = False
     chooses_read_only: bool = False
+    sets_constraints: bool = False
 
 
 class Settings(NamedTuple):
@@ -58,11 +60,12 @@ _QUERY_VERBS = {
 }
 _HARMLESS_VERBS = {"show", "fetch", "move", "close", "pragma"}
 _WORD_PATTERN = re.compile(r"\w+")
+_SPACED_DOT_PATTERN = re.compile(r"\s?\.\s?")
 _PLAIN_BEGIN_PATTERN = re.compile(r"\s*begin(\s+(deferred|immediate|exclusive|transaction))*\s*")
 _ROW_LOCK_PATTERN = re.compile(r"\bfor\s+((no\s+key\s+)?update|(key\s+)?share)\b")
 _OTHER_EFFECT_PATTERN = re.compile(r"^\s*(lock|declare)\b|\bpg_(try_)?advisory")
 _TARGET_PATTERN = re.compile(
-    r"\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+(?:only\s+)?(?:\w+\.)?(?!set\b)(\w+)"
+    r"\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+(?:only\s+)?(?:\w+\.)*(?!set\b)(\w+)"
 )
 _INSERT_TARGET_PATTERN = re.compile(r"^\s*insert\s+into\s+[\w.]+")
 _READS_PATTERN = re.compile(r"\b(from|join)\b(?!\s*\(\s*values\b)|\b(update|using|table)\b")
@@ -96,7 +99,7 @@ def read_statements(sql: str) -> tuple[Statement, ...]:
 
 
 def _read_all(sql: str) -> tuple[Statement, ...]:
-    texts = control_statements.bare_words(sql).split(";")
+    texts = _SPACED_DOT_PATTERN.sub(".", control_statements.bare_words(sql)).split(";")
     return tuple(_read(text) for text in texts if _WORD_PATTERN.search(text))
 
 
@@ -112,7 +115,12 @@ def _read(text: str) -> Statement:
     if verb in ("set", "reset"):
         is_read_only = _READ_ONLY_PATTERN.search(text) is not None
         outlasts_restore = is_read_only or not re.match(r"\s*set\s+local\b", text)
-        return Statement(Kind.SETTING, has_effect=outlasts_restore, chooses_read_only=is_read_only)
+        return Statement(
+            Kind.SETTING,
+            has_effect=outlasts_restore,
+            chooses_read_only=is_read_only,
+            sets_constraints=re.match(r"\s*set\s+constraints\b", text) is not None,
+        )
     if verb in _QUERY_VERBS:
         return _read_query(text)
     return Statement(Kind.HARMLESS if verb in _HARMLESS_VERBS else Kind.OPAQUE)

@@ -11,6 +11,7 @@ from itertools import count
 from typing import Any, NoReturn
 
 from persistence.engine.errors import NotReproducible, PersistenceError
+from persistence.held import dirty_reads
 from persistence.held.connection import HeldConnection
 from persistence.held.examination import has_writing_function
 from persistence.held.settings import LocalSettings
@@ -28,6 +29,10 @@ CHECK_DEFERRED_CONSTRAINTS = """
         IF names IS NOT NULL THEN EXECUTE 'SET CONSTRAINTS ' || names || ' IMMEDIATE'; END IF;
     END $$
 """
+# The rollback leaves the checks and the triggers due, for the commit of their own transaction.
+_TRY_DEFERRED_CONSTRAINTS = (
+    "SAVEPOINT held_try; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO held_try; RELEASE held_try"
+)
 
 _TWO_SESSIONS_REMEDY = "Use one session, or end the first transaction before the second begins."
 _OVERTAKEN_MESSAGE = (
@@ -37,6 +42,16 @@ _OVERTAKEN_MESSAGE = (
 _DIRTY_READ_MESSAGE = (
     "A session may read what another session has written and not committed. In one transaction, it"
     f" would see that. {_TWO_SESSIONS_REMEDY}"
+)
+_SHARED_CONSTRAINTS_MESSAGE = (
+    "A session commits while another has uncommitted writes, and a deferred constraint fails. It"
+    f" may be that of either. {_TWO_SESSIONS_REMEDY}"
+)
+_READ_ONLY_OTHER_MESSAGE = (
+    f"A session writes while another is in a read-only transaction. {_TWO_SESSIONS_REMEDY}"
+)
+_LATE_READ_ONLY_MESSAGE = (
+    "A transaction becomes read-only after it has written. Commit the writes first."
 )
 _CROSSED_SAVEPOINTS_MESSAGE = f"The savepoints of two sessions overlap. {_TWO_SESSIONS_REMEDY}"
 _FAILED_OTHER_MESSAGE = (
@@ -88,6 +103,7 @@ class CodeTransaction:
         last_effect: The number of its latest effect, or 0.
         written_tables: The tables that its statements have named as targets.
         has_opaque_write: It may have written any table.
+        has_set_constraints: It has changed when constraints are checked.
     """
 
     settings: LocalSettings
@@ -96,19 +112,11 @@ class CodeTransaction:
     last_effect: int = 0
     written_tables: set[str] = field(default_factory=set)
     has_opaque_write: bool = False
+    has_set_constraints: bool = False
 
     @property
     def has_written(self) -> bool:
         return self.has_opaque_write or bool(self.written_tables)
-
-
-def may_see_writes(statement: Statement, other: CodeTransaction, *, is_opaque: bool) -> bool:
-    """Tell whether a statement may read what another transaction has written."""
-    if is_opaque:
-        return other.has_written
-    if statement.read_names is None:
-        return False
-    return other.has_opaque_write or not statement.read_names.isdisjoint(other.written_tables)
 
 
 class Transactions:
@@ -131,6 +139,11 @@ class Transactions:
         self._is_ending = False
         self.has_committed_write = False
         self.has_changed_session = False
+
+    @property
+    def writer_count(self) -> int:
+        """The number of transactions that have uncommitted writes."""
+        return sum(each.has_written for each in self._open)
 
     def begin(self, characteristics: Mapping[str, object]) -> CodeTransaction:
         """Begin a transaction, with attributes of the driver such as `isolation_level`."""
@@ -194,14 +207,28 @@ class Transactions:
             self._connection.before_query()
         is_opaque = statement.kind is Kind.OPAQUE or self._calls_writing_function(statement)
         for other in self._open:
-            if other is not transaction and may_see_writes(statement, other, is_opaque=is_opaque):
-                self._refuse(_DIRTY_READ_MESSAGE)
+            if other is not transaction and statement.kind in (Kind.QUERY, Kind.OPAQUE):
+                self._check_beside(other, statement, is_opaque=is_opaque)
         transaction.written_tables |= statement.written_tables
         transaction.has_opaque_write |= is_opaque
+        transaction.has_set_constraints |= statement.sets_constraints
         if statement.chooses_read_only:
+            if transaction.has_written:
+                self._refuse(_LATE_READ_ONLY_MESSAGE)
             transaction.is_read_only = self._connection.may_be_read_only = True
         if is_opaque or statement.written_tables or statement.has_effect:
             self._count_effect(transaction)
+
+    def _check_beside(self, other: CodeTransaction, query: Statement, *, is_opaque: bool) -> None:
+        """Refuse a query that another open transaction may affect."""
+        if other.is_read_only and (is_opaque or query.written_tables):
+            self._refuse(_READ_ONLY_OTHER_MESSAGE)
+        if not other.has_written:
+            return
+        if is_opaque or (other.has_opaque_write and query.read_names is not None):
+            self._refuse(_DIRTY_READ_MESSAGE)
+        if dirty_reads.may_read(self._connection, query, other.written_tables):
+            self._refuse(_DIRTY_READ_MESSAGE)
 
     def _calls_writing_function(self, statement: Statement) -> bool:
         try:
@@ -299,11 +326,12 @@ class Transactions:
         """Check the deferred constraints, and keep the work for the real commit."""
         self._require_intact()
         has_failed = transaction is self._active and self._connection.has_failed_statement
-        if has_failed or transaction.is_read_only:  # PostgreSQL would keep nothing either.
+        if has_failed or self._is_still_read_only(transaction):  # There is nothing to keep.
             self.roll_back(transaction)
             return
         # The real commit follows, unless our statement would meet the code's role or the like.
-        is_left_to_real_commit = self._is_ending and not transaction.settings.has_builtin
+        is_last = self._is_ending and transaction is self._active and self._open == [transaction]
+        is_left_to_real_commit = is_last and not transaction.settings.has_builtin
         if not is_left_to_real_commit:
             self._check_deferred_constraints(transaction)
         if transaction is self._active:
@@ -314,15 +342,26 @@ class Transactions:
         self.has_committed_write |= transaction.has_written
         self._open.remove(transaction)
 
+    def _is_still_read_only(self, transaction: CodeTransaction) -> bool:
+        """Ask the database, since the code may have turned it off, or have left a savepoint."""
+        if not transaction.is_read_only:
+            return False
+        self._activate(transaction)
+        return bool(self._connection.run("SHOW transaction_read_only")[0] == "on")
+
     def _check_deferred_constraints(self, transaction: CodeTransaction) -> None:
-        # Another's constraints may not hold yet. SQLite could only check whole tables.
-        writers = [each for each in self._open if each.has_written]
-        if writers != [transaction] or not self._connection.database.is_postgresql:
+        # SQLite could only check whole tables.
+        may_have_any = transaction.has_written or transaction.has_set_constraints
+        if not (may_have_any and self._connection.database.is_postgresql):
             return
         self._activate(transaction)
+        is_shared = self.writer_count > transaction.has_written
+        sql = _TRY_DEFERRED_CONSTRAINTS if is_shared else CHECK_DEFERRED_CONSTRAINTS
         try:
-            self._connection.run(CHECK_DEFERRED_CONSTRAINTS)
+            self._connection.run(sql)
         except Exception:  # Each driver has its own classes.
+            if is_shared:
+                self._refuse(_SHARED_CONSTRAINTS_MESSAGE)
             self.roll_back(transaction)
             raise
 
@@ -372,7 +411,7 @@ class Transactions:
     def end(self) -> None:
         """Raise unless the real transaction has exactly what the code has committed."""
         self._require_intact()
-        if any(each.has_written for each in self._open):
+        if self.writer_count:
             self.refuse_uncommitted()
         for transaction in self._open[::-1]:
             self.roll_back(transaction)
