@@ -3,6 +3,7 @@
 import json
 from collections.abc import Callable
 from contextvars import ContextVar
+from copy import copy
 from uuid import UUID
 
 from sqlalchemy import CheckConstraint, ForeignKey, MetaData, event, insert, select, text
@@ -15,9 +16,10 @@ from tests.sample.things import THING
 from tests.support import messages
 from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
+from tests.support.waiting import wait_for
 from worker import Service, ServiceHandler
 from worker.amqp.intake import Delivery
-from worker.composition import compose
+from worker.composition import ComponentDefinition, Reaction, compose_definition
 from worker.consumer.pending import BatchSizer
 
 Body = Callable[["Callbacks"], Change | None]
@@ -96,11 +98,26 @@ def create_tables(database: Database, account_count: int = 2) -> None:
 
 
 class Consumer:
-    """A consumer's loop without a broker, for the application service and for things."""
+    """A consumer's loop without a broker, for the application service and for things.
 
-    def __init__(self, database: Database, aggregate=THING, **changes) -> None:
+    `source` is the `database` of that service, and `changes` are settings.
+    """
+
+    def __init__(
+        self, database: Database, aggregate=THING, source=None, reactions=(), **changes
+    ) -> None:
         self.database = database
-        self.component = compose(settings(**changes), [aggregate], services=[CALLBACKS])
+        service = CALLBACKS
+        if source is not None:
+            service = copy(CALLBACKS)
+            service.database = source
+        definition = ComponentDefinition(
+            (aggregate,),
+            reactions=tuple(map(Reaction, reactions)),
+            services=(service,),
+            publication_exchanges=("bank",),
+        )
+        self.component = compose_definition(settings(**changes), definition)
         self.component.database.dispose()
         self.component.database = database
         self.parts = LoopParts(self.component, sizer=BatchSizer(1000, 10))
@@ -109,10 +126,12 @@ class Consumer:
         _BODIES.set(self._bodies)
 
     def send(self, body: Body, key: int = 1, **properties) -> None:
+        self.send_command("callback.Run", {"key": key, "number": self.add(body)}, **properties)
+
+    def add(self, body: Body) -> int:
+        """Return the number with which `Run` calls a body."""
         self._bodies.append(body)
-        self.send_command(
-            "callback.Run", {"key": key, "number": len(self._bodies) - 1}, **properties
-        )
+        return len(self._bodies) - 1
 
     def send_command(self, type: str, fields: dict, **properties) -> None:
         self._count += 1
@@ -128,6 +147,16 @@ class Consumer:
         sizes = [len(self.step().settled) for _ in range(200) if self.parts.loop.unsettled]
         assert not self.parts.loop.unsettled
         return [size for size in sizes if size]
+
+    def settle_waiting(self) -> None:
+        """Apply the waiting commands as they become due, until none is left."""
+
+        def is_done() -> bool:
+            self.parts.scheduler.wake_up()
+            self.step()
+            return not self.waiting()
+
+        wait_for(is_done, "the end of the waiting commands")
 
     def run(self, *bodies: Body) -> list[str]:
         """Apply a backlog of commands for different keys. Return all statuses so far."""

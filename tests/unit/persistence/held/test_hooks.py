@@ -1,0 +1,162 @@
+"""The `after_commit` hooks of a command's sessions are called after the real commit."""
+
+from sqlalchemy import event
+from structlog.testing import capture_logs
+
+from tests.support.callbacks import Account, Posting
+from tests.unit.persistence.held.bodies import RAISE_BALANCE, post, reject_second, remark
+from tests.unit.persistence.held.judge import DRIVERS, NAMES, on, remarks
+
+KINDS = ("psycopg2-scoped", "sqlite-maker")
+
+
+def backlog_of(body):
+    return [(body, name) for name in NAMES]
+
+
+@on(*KINDS)
+def test_a_job_starts_once_when_its_row_exists_and_before_the_next_command(judge, listen):
+    def start_job(session):
+        judge.app.heard.append(judge.consumer.balances()[0])
+
+    listen(judge.app.source, "after_commit", start_job)
+
+    def body(call):
+        call.session.execute(RAISE_BALANCE)
+        reject_second(call)
+        call.heard.append(call.name)
+
+    assert judge.compare(body).heard == ["first", 11, "third", 12]
+
+
+@on(*KINDS)
+def test_hooks_are_called_in_the_order_of_their_commits(judge, listen):
+    heard = judge.app.heard
+    listen(judge.app.source, "after_commit", lambda session: heard.append(session.info["name"]))
+
+    def body(call):
+        call.session.info["name"] = "own"
+        call.session.execute(RAISE_BALANCE)
+        event.listen(call.session, "after_commit", lambda _: heard.append("late"))
+        call.session.commit()
+        maker = getattr(call.app.source, "session_factory", call.app.source)
+        with maker(info={"name": "helper"}) as helper, helper.begin():
+            helper.execute(RAISE_BALANCE)
+
+    assert judge.compare(body, ["first"]).heard == ["own", "late", "helper", "own", "late"]
+
+
+@on(*KINDS)
+def test_a_hook_may_be_added_for_one_commit_or_be_removed(judge):
+    def body(call):
+        def removed(session):
+            call.heard.append("removed")
+
+        event.listen(call.session, "after_commit", lambda _: call.heard.append("once"), once=True)
+        event.listen(call.session, "after_commit", removed)
+        call.session.execute(RAISE_BALANCE)
+        call.session.commit()
+        event.remove(call.session, "after_commit", removed)
+        call.session.execute(RAISE_BALANCE)
+
+    assert judge.compare(body, ["first"]).heard == ["once", "removed"]
+
+
+@on(*KINDS)
+def test_a_hook_of_a_helper_may_be_added_for_one_commit(judge):
+    def body(call):
+        def hook(session):
+            call.heard.append(call.name)
+
+        with call.new_session() as helper:
+            event.listen(helper, "after_commit", hook, once=True)
+            for _ in range(2):
+                helper.execute(RAISE_BALANCE)
+                helper.commit()
+
+    assert judge.compare(body).heard == list(NAMES)
+
+
+@on(*KINDS)
+def test_a_hook_reads_the_objects_of_its_commit(judge):
+    def body(call):
+        with call.new_session() as helper:
+            posting = Posting(account_id=1, note=call.name)
+            event.listen(
+                helper, "after_commit", lambda _: call.heard.append((posting.id, posting.note))
+            )
+            helper.add(posting)
+            helper.commit()
+        account = call.session.get(Account, 1)
+        event.listen(call.session, "after_commit", lambda _: call.heard.append(account.balance))
+        account.balance += 1
+        call.session.commit()
+        account.balance += 1
+
+    assert judge.compare(body, ["first"]).heard == [(1, "first"), 11, 12]
+
+
+@on(*KINDS)
+def test_a_hook_may_write_by_a_new_session(judge):
+    def body(call):
+        def write(session):
+            with call.new_session() as helper, helper.begin():
+                remark(helper, call.name)
+
+        event.listen(call.session, "after_commit", write)
+        call.session.execute(RAISE_BALANCE)
+
+    assert remarks(judge.compare(body)) == sorted(NAMES)
+
+
+@on(*KINDS)
+def test_the_error_of_a_hook_is_logged_and_stops_nothing(judge):
+    def body(call):
+        event.listen(call.session, "after_commit", lambda _: 1 // 0)
+        event.listen(call.session, "after_commit", lambda _: call.heard.append(call.name))
+        call.session.execute(RAISE_BALANCE)
+
+    with capture_logs() as lines:
+        outcome = judge.run_as_service(backlog_of(body))
+    assert (outcome.statuses, outcome.heard) == (["applied"] * 3, list(NAMES))
+    errors = [line["error"] for line in lines if "hook has failed" in line["event"]]
+    assert errors == ["ZeroDivisionError"] * 3
+
+
+@on(*DRIVERS)
+def test_hooks_that_collect_jobs_until_a_commit_or_a_rollback_work_or_are_refused(judge, listen):
+    def start_jobs(session):
+        judge.app.heard.extend(session.info.pop("jobs", []))
+
+    listen(judge.app.source, "after_commit", start_jobs)
+    listen(judge.app.source, "after_rollback", lambda session: session.info.pop("jobs", None))
+
+    def ending_by(*ends):
+        def body(call):
+            for end in ends:
+                post(call.session, f"{call.name} {end}")
+                call.session.flush()
+                call.session.info.setdefault("jobs", []).append(end)
+                getattr(call.session, end)()
+
+        return body
+
+    assert judge.compare(ending_by("rollback", "commit")).heard == ["commit"] * 3
+    assert "Take a new session" in judge.refusal_of(ending_by("commit", "rollback"))
+
+
+@on("psycopg2-scoped", "sqlite-scoped")
+def test_the_code_shares_its_session_with_a_scoped_session(judge):
+    scoped = judge.app.source
+    scoped.get(Account, 1)  # as the application may do at its start
+    sessions = []
+
+    def body(call):
+        sessions.append(scoped())
+        scoped.get(Account, 1).balance += 1
+        return scoped() is call.session
+
+    assert judge.run_as_service(backlog_of(body)).results == [True] * 3
+    assert judge.consumer.balances() == [13, 10]
+    assert len(set(sessions)) == 3
+    assert not scoped.registry.has()
