@@ -127,7 +127,7 @@ def test_the_start_refuses_an_engine_without_transactions(postgresql, cleanup):
 
 def test_the_start_refuses_a_sessionmaker_without_an_engine(sqlite):
     with pytest.raises(UnsuitableDatabase, match="Give it `bind=engine`"):
-        Consumer(sqlite, source=sessionmaker())
+        check_service_databases(Consumer(sqlite, source=sessionmaker()).component)
 
 
 @pytest.mark.parametrize("name", ["do_orm_execute", "before_flush", "after_commit"])
