@@ -144,12 +144,13 @@ class Attendant:
             sleep(TICK_SECONDS)
             with self._mutex:
                 watches = list(self._watches)
-                notifications, self._notifications = self._notifications, set()
+                notifications = self._notifications
+            self._notifications = set()
             if slow := [watch for watch in watches if _has_slow_statement(watch)]:
                 self._end_long_wait(slow)
             if notifications:
                 channels, payloads = map(list, zip(*notifications, strict=True))
-                self._ask(_NOTIFY, channels=channels, payloads=payloads)
+                self._query_value(_NOTIFY, channels=channels, payloads=payloads)
 
     def _end_if_idle(self) -> bool:
         with self._mutex:
@@ -162,7 +163,7 @@ class Attendant:
     def _end_long_wait(self, slow: list[Watch]) -> None:
         """Cancel the oldest wait that is too long. Only one, since that may free the others."""
         watch_by_pid = {watch.pid: watch for watch in slow}
-        rows = self._ask(_SELECT_WAITS, pids=list(watch_by_pid))
+        rows = self._query_value(_SELECT_WAITS, pids=list(watch_by_pid))
         for watch in slow:
             is_lost_from_sight = (
                 rows is None and monotonic() > watch.busy_since + self._blind_seconds
@@ -198,7 +199,7 @@ class Attendant:
             with suppress(OSError), socket.socket(fileno=os.dup(watch.driver.fileno())) as copy:
                 copy.shutdown(socket.SHUT_RDWR)
 
-    def _ask(self, query: str, **parameters: object) -> Any:
+    def _query_value(self, query: str, **parameters: object) -> Any:
         """Return the value of a query, or None if the database does not give it."""
         try:
             self._session = self._session or self._open_session()

@@ -280,6 +280,9 @@ class Database(AbstractContextManager["Database"]):
             self._sync_clock(connection.connection.driver_connection)
         return self.now()
 
+    def count_error(self, error_class: type[errors.PersistenceError]) -> None:
+        self.errors[errors.metric_label_for_error_class(error_class)] += 1
+
     def _count_error_and_drop_bad_connection(self, context: sa.ExceptionContext) -> None:
         """Count a database error, tag it as ours, and discard the connection if it is broken."""
         error = context.sqlalchemy_exception
@@ -290,7 +293,7 @@ class Database(AbstractContextManager["Database"]):
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
-        self.errors[errors.metric_label_for_error_class(error_class)] += 1
+        self.count_error(error_class)
 
     def _make_session_read_only(self, connection: Any, record: object) -> None:
         if self.is_postgresql:

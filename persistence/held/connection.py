@@ -99,7 +99,9 @@ class HeldConnection:
             except PersistenceError as error:
                 self.end_with(error)
             except Exception as error:  # Each driver and each pool has its own classes.
-                self.end_with(_as_error_of_opening(error))
+                translated = _as_error_of_opening(error)
+                self.database.count_error(type(translated))
+                self.end_with(translated)
         return self._driver
 
     def _check_out(self) -> None:
@@ -244,6 +246,8 @@ class HeldConnection:
         """Take an error of the driver. Some end the command, whatever its code then does."""
         if not type(error).__module__.startswith(("psycopg", "sqlite3", errors.__name__)):
             return
+        if not (isinstance(error, PersistenceError) or vars(error).get(_MARK)):
+            self.database.count_error(self._classify(error))
         vars(error)[_MARK] = True
         code = errors.code_of_database(error)
         is_read_only = code == _READ_ONLY_CODE and not self.may_be_read_only
@@ -254,6 +258,13 @@ class HeldConnection:
             self.end_later(errors.to_persistence_error(error))
         elif code in _OWN_TRANSACTION_CODES:
             self.end_later(NotReproducible(_NOT_FIRST_MESSAGE))
+
+    def _classify(self, error: Exception) -> type[PersistenceError]:
+        if self._is_lost():
+            return errors.DatabaseUnavailable
+        if self._watch.is_cancelled:
+            return errors.LockTimeout
+        return errors.classify_database_error(error)
 
     def end_later(self, error: Exception) -> None:
         """End the command at its next statement, or when its code returns."""

@@ -90,7 +90,7 @@ class Facts(NamedTuple):
 
 @dataclass
 class Knowledge:
-    """What has been found out about one `Database`. Lanes may share it."""
+    """What has been found out about one `Database`."""
 
     facts_by_driver: WeakKeyDictionary[Any, Facts] = field(default_factory=WeakKeyDictionary)
     sqlite_identity: str | None = None

@@ -246,6 +246,8 @@ class Wallets(Wallets):
 
 """
 TESTS_OF_SESSIONMAKER = """
+from contextlib import nullcontext
+
 import pytest
 from sqlalchemy import event, insert, select
 
@@ -265,6 +267,14 @@ def test_commits_and_hooks_wait_for_the_handler(world, cents, bookings, seen):
     world.handle(Book(wallet_id=7, cents=cents))
     event.remove(Session, "after_commit", look)
     assert (len(world.database.read(select(Booking.id))), balances) == (bookings, seen)
+
+
+def test_explore(world):
+    world.execute(insert(Wallet).values(id=7, cents=0))
+    is_psycopg2 = Session.kw["bind"].driver == "psycopg2"
+    with pytest.raises(ValueError, match="with psycopg 3") if is_psycopg2 else nullcontext():
+        world.explore(lambda: None, commands=[Book(wallet_id=7, cents=1)])
+    assert world.database.read(select(Booking.id)) == []
 """
 
 
@@ -276,7 +286,7 @@ def test_the_sessions_of_a_sessionmaker_join_the_command(prepared_project, drive
     project.write("shop/database.py", DATABASE.format(driver=driver))
     project.write("tests/test_sessions.py", TESTS_OF_SESSIONMAKER)
     output = project.call("pytest tests/test_wallet.py tests/test_sessions.py")
-    assert "3 passed" in output
+    assert "4 passed" in output
     assert "another engine" not in output
 
 

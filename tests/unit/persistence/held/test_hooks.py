@@ -148,7 +148,7 @@ def test_hooks_that_collect_jobs_until_a_commit_or_a_rollback_work_or_are_refuse
 @on("psycopg2-scoped", "sqlite-scoped")
 def test_the_code_shares_its_session_with_a_scoped_session(judge):
     scoped = judge.app.source
-    scoped.get(Account, 1)  # as the application may do at its start
+    account = scoped.get(Account, 1)  # as the application or a test may do first
     sessions = []
 
     def body(call):
@@ -159,4 +159,6 @@ def test_the_code_shares_its_session_with_a_scoped_session(judge):
     assert judge.run_as_service(backlog_of(body)).results == [True] * 3
     assert judge.consumer.balances() == [13, 10]
     assert len(set(sessions)) == 3
-    assert not scoped.registry.has()
+    assert scoped() not in sessions
+    assert account.balance == 13
+    scoped.remove()

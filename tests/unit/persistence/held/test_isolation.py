@@ -1,5 +1,6 @@
 """A command's SQL means what it means to the application, and its neighbours do not notice it."""
 
+import socket
 from contextlib import suppress
 from datetime import date
 
@@ -12,6 +13,7 @@ from domain import DomainError
 from persistence.engine.errors import DatabaseUnavailable
 from tests.support.callbacks import Account, credit
 from tests.support.postgresql import WORKER
+from tests.support.retrying import make_due
 from tests.unit.persistence.held.bodies import RAISE_BALANCE_SQL, SELECT_BALANCE, post, remark
 from tests.unit.persistence.held.judge import (
     DRIVERS,
@@ -363,6 +365,36 @@ def test_dead_connections_in_the_pool_cost_no_attempt(judge):
         with suppress(DatabaseUnavailable):
             consumer.settle()
     assert consumer.statuses() == ["applied", "applied"]
+
+
+@pytest.mark.server
+@pytest.mark.parametrize("kind", DRIVERS)
+def test_a_command_waits_without_an_attempt_while_only_the_application_cannot_connect(
+    create_judge, listen, kind
+):
+    def go_to_closed_port(dialect, record, arguments, parameters):
+        if is_away:
+            parameters["port"] = closed.getsockname()[1]
+        elif "port" in parameters:
+            parameters["port"] = judge.database.url.port
+
+    judge, is_away = create_judge(kind), True
+    consumer = judge.consumer
+    listen(judge.app.engine, "do_connect", go_to_closed_port)
+    judge.reconnect()
+    consumer.send(credit())
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        with pytest.raises(DatabaseUnavailable, match="connection of a service"):
+            consumer.step()
+        consumer.settle()
+    assert consumer.statuses() == ["retrying"]
+    assert consumer.database.errors["storage-unavailable"] == 2
+
+    is_away = False
+    make_due(consumer.database)
+    consumer.settle_waiting()
+    assert (consumer.statuses(), consumer.balances()) == (["applied"], [11, 10])
 
 
 # Time, deferred triggers and other connections

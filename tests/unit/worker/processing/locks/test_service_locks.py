@@ -113,6 +113,7 @@ def test_the_command_is_undone_and_holds_back_only_its_key(consumer, application
     assert consumer.statuses() == ["retrying", "retrying", "applied"]
     assert [row["reason"] for row in consumer.waiting()] == ["lock", "turn"]
     assert consumer.balances() == [10, 10, 11]
+    assert list(+consumer.database.errors) == ["locked"]
     application.rollback()
     wait_for(lambda: not retry(consumer) and not consumer.waiting(), "both commands")
     assert consumer.statuses() == ["applied"] * 3
