@@ -15,6 +15,7 @@ from tests.chaos.deadlines import part as deadlines
 from tests.chaos.faults import CLUSTER_FAULTS, FAULTS, RELEASE_FAULTS
 from tests.chaos.run import Outcome, Plan, run
 from tests.chaos.scene import staged_on_clusters
+from tests.chaos.services import part as services
 from tests.chaos.subscriptions import part as subscriptions
 from tests.chaos.tasks import part as tasks
 from tests.support.system import ROOT
@@ -41,6 +42,9 @@ from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_
     help="Run only the part on subscriptions.",
 )
 @click.option(
+    "--services", "only_services", is_flag=True, help="Run only the part on application services."
+)
+@click.option(
     "--flapping",
     "only_flapping",
     is_flag=True,
@@ -54,16 +58,21 @@ def main(
     only_deadlines: bool,
     only_tasks: bool,
     only_subscriptions: bool,
+    only_services: bool,
     only_flapping: bool,
     beside: str | None,
     rabbitmq: str | None,
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
-    has_named_part = only_deadlines or only_tasks or only_subscriptions or only_flapping
+    has_named_part = any(
+        (only_deadlines, only_tasks, only_subscriptions, only_services, only_flapping)
+    )
     if has_named_part and on_clusters is not None:
         raise click.UsageError("The option of another part excludes --cluster and --no-cluster.")
     if beside and only_subscriptions:
         raise click.UsageError("--subscriptions excludes --beside: it installs only this release.")
+    if beside and only_services:
+        raise click.UsageError("--services excludes --beside: it needs `Service(database=...)`.")
     runs_all_parts = not has_named_part and on_clusters is None
     console = Console()
     try:
@@ -79,6 +88,8 @@ def main(
                 results += [_run_tasks(console, root), _give_up_tasks(console)]
             if (runs_all_parts and not beside) or only_subscriptions:
                 results.append(_run_subscriptions(console))
+            if (runs_all_parts and not beside) or only_services:
+                results.append(_run_services(console))
             if runs_all_parts or only_flapping:
                 results.append(_run_flapping(console, root))
             if on_clusters is not True and not has_named_part:
@@ -117,6 +128,14 @@ def _run_subscriptions(console: Console) -> bool:
         outcome = subscriptions.run_on_private_servers(say)
     subscriptions.print_outcome(console, outcome)
     return not outcome.harm
+
+
+def _run_services(console: Console) -> bool:
+    with _progress(console) as say:
+        outcomes = services.run_on_private_servers(say)
+    for outcome in outcomes:
+        services.print_outcome(console, outcome)
+    return not any(outcome.harm for outcome in outcomes)
 
 
 def _run_flapping(console: Console, beside: Path) -> bool:

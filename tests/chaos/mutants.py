@@ -23,6 +23,7 @@ from persistence.batches.batch import Batch
 from persistence.engine import process_locks
 from persistence.engine.bulk import TableRows
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
+from persistence.held.transactions import Transactions
 from persistence.inbox import results
 from persistence.inbox.store import Inbox
 from persistence.tables import retries
@@ -39,7 +40,7 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.takeover import Takeover
 from worker.definition.task_handler import TaskHandler
 from worker.processing import follow_ups as follow_ups_module
-from worker.processing import recorder
+from worker.processing import jobs, recorder
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
@@ -257,6 +258,25 @@ def give_up_after_each_replay() -> None:
     mutate(RetryHeaders, "is_given_up", False)
 
 
+def real_commits() -> None:
+    """Let each commit of a service's code be a real one."""
+    commit = Transactions.commit
+
+    def commit_really(self: Any, transaction: Any) -> None:
+        commit(self, transaction)
+        if not self._is_ending:
+            self._connection.open().commit()
+            self._has_begun = False
+            self._savepoints.clear()
+
+    mutate(Transactions, "commit", commit_really)
+
+
+def jobs_pass_a_failed_one() -> None:
+    """Go on with the jobs of a key after one of them has failed."""
+    mutate(jobs, "RETRYING", "no status")
+
+
 MUTANTS: dict[str, Callable[[], None]] = {
     mutant.__name__: mutant
     for mutant in (
@@ -275,6 +295,8 @@ MUTANTS: dict[str, Callable[[], None]] = {
         new_id_for_each_attempt,
         keep_results_of_ended_tasks,
         give_up_after_each_replay,
+        real_commits,
+        jobs_pass_a_failed_one,
     )
 }
 

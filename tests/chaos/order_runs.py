@@ -1,4 +1,4 @@
-"""Servers, processes and reports that the parts on deadlines, tasks and subscriptions share."""
+"""Servers, processes and reports that several parts of `make chaos` share."""
 
 import signal
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

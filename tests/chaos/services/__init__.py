@@ -1,0 +1,1 @@
+"""Application services, with a foreign queue and publications, under kills and locks."""
