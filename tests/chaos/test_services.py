@@ -78,16 +78,15 @@ def test_beside_held_rows_a_busy_row_and_deadlocks_nobody_fails_or_starves(
         )
         consumer.wait_for_log('"consuming"')
         holder = stack.enter_context(neighbour.connect(url))
-        of_pair = []
-        for _ in range(5):
-            neighbour.win_a_deadlock(holder, lambda: of_pair.extend(transfers.send(TO_PAIR)))
+        for _ in range(3):
+            neighbour.win_a_deadlock(holder, transfers)
 
         works = [neighbour.lock_pair_backwards, *[neighbour.keep_row_busy] * 4]
         stack.enter_context(neighbour.repeating(url, *works))
         holder.execute("SELECT FROM purses WHERE id = ANY (%s) FOR UPDATE", [list(HELD_IDS)])
         of_held = transfers.send(*((key, TO_HELD) for key in HELD_IDS))
         of_busy = transfers.send(*[TO_BUSY] * 20)
-        of_pair += transfers.send(*[TO_PAIR] * 20)
+        of_pair = transfers.send(*[TO_PAIR] * 20)
         is_old = "SELECT clock_timestamp() > now() + interval '15 s'"
         transfers.move_between_free_purses_until(
             lambda: holder.execute(is_old).fetchall() == [(True,)], "15 seconds"
@@ -102,10 +101,10 @@ def test_beside_held_rows_a_busy_row_and_deadlocks_nobody_fails_or_starves(
 
     assert system.count("inbox", "status <> 'applied'") == system.count("dead_letters") == 0
     assert dict(system.query("SELECT id, balance FROM purses")) == transfers.balances
-    seconds = transfers.free_seconds
-    print(
-        f"{len(seconds)} free transfers: median {median(seconds):.2f} s, max {max(seconds):.2f} s"
-    )
+    first, *later = transfers.free_seconds
+    print(f"The first free transfer, behind all others in the queue, has taken {first:.1f} s.")
+    print(f"{len(later)} later ones: median {median(later):.2f} s, maximum {max(later):.1f} s.")
+    print(f"Those over a second: {[round(each, 1) for each in later if each > 1]}")
 
 
 @pytest.fixture

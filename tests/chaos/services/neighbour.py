@@ -20,9 +20,10 @@ type Connection = psycopg.Connection[Any]
 type Work = Callable[[Connection], None]
 
 HELD_IDS = range(1, 101)
+TO_HELD = 101  # The held purses pay into it.
 # Each is the key of some transfers, and the purse that they pay into.
-TO_HELD, TO_BUSY, TO_PAIR, FREE = 101, (102, 103), (104, 105), (106, 107)
-PURSE_COUNT = 107
+TO_BUSY, TO_PAIR, SLOW, FREE = (102, 103), (104, 105), (106, 107), (108, 109)
+PURSE_COUNT = 109
 MAX_TRANSACTIONS = 100_000
 
 _CREATE_FUNCTION = """
@@ -35,11 +36,13 @@ _CREATE_FUNCTION = """
         RETURN false;
     END $$ LANGUAGE plpgsql
 """
-_TOUCH = "UPDATE purses SET version = version + 1 WHERE id = %s"
-_IS_AWAITED = """
-    SELECT count(*) > 0 FROM pg_locks
-    WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))
+_SLOW_DOWN = f"""
+    CREATE FUNCTION dawdle() RETURNS trigger AS $$
+    BEGIN PERFORM pg_sleep(0.3); RETURN NULL; END $$ LANGUAGE plpgsql;
+    CREATE TRIGGER dawdle AFTER UPDATE OF balance ON purses
+    FOR EACH ROW WHEN (NEW.id = {SLOW[0]}) EXECUTE FUNCTION dawdle()
 """
+_TOUCH = "UPDATE purses SET version = version + 1 WHERE id = %s"
 _TAKE_IF_FREE = "SELECT FROM purses WHERE id = %s FOR UPDATE SKIP LOCKED"
 
 
@@ -47,6 +50,7 @@ def make_tables(system: System) -> None:
     with Database(system.database_url) as database:
         purses.make_table(database.engine, PURSE_COUNT)
     system.execute(_CREATE_FUNCTION)
+    system.execute(_SLOW_DOWN)
 
 
 def connect(url: str) -> Connection:
@@ -89,21 +93,23 @@ def lock_pair_backwards(connection: Connection) -> None:
     connection.execute("SELECT pg_sleep(0.05)")
 
 
-def win_a_deadlock(connection: Connection, send_transfer: Callable[[], object]) -> None:
-    """Hold a transfer's second purse until it waits for that, and then ask for its first."""
-    first_id, second_id = TO_PAIR
+def win_a_deadlock(connection: Connection, transfers: Transfers) -> None:
+    """Hold a transfer's second purse, and wait for its first before it closes the cycle.
 
-    def is_in_cycle() -> bool:
-        if connection.execute(_IS_AWAITED).fetchall() != [(True,)]:
-            return False
+    PostgreSQL would cancel the one who has waited longer, which is the application.
+    """
+    first_id, second_id = SLOW
+
+    def is_first_taken() -> bool:
         with connection.transaction(force_rollback=True):
             return not connection.execute(_TAKE_IF_FREE, [first_id]).rowcount
 
     connection.execute(_TOUCH, [second_id])
-    send_transfer()
-    wait_for(is_in_cycle, "a transfer that holds its first purse and waits", every=0.005)
+    commands = transfers.send(SLOW)
+    wait_for(is_first_taken, "a transfer that holds its first purse", every=0.01)
     connection.execute(_TOUCH, [first_id])
     connection.commit()
+    wait_for(lambda: transfers.have_ended(commands), "the transfer that has given way")
 
 
 class Transfers:
