@@ -145,7 +145,7 @@ class Attendant:
             with self._mutex:
                 watches = list(self._watches)
                 notifications = self._notifications
-            self._notifications = set()
+                self._notifications = set()
             if slow := [watch for watch in watches if _has_slow_statement(watch)]:
                 self._end_long_wait(slow)
             if notifications:
