@@ -70,6 +70,7 @@ class HeldConnection:
         is_closed: The command is over.
         is_spoilt: The connection is not to be used again.
         may_be_read_only: The code has asked for a read-only transaction.
+        may_have_session_lock: It has asked for an advisory lock that outlasts a rollback.
     """
 
     def __init__(self, database: Database, lender: Lender, watch: Watch) -> None:
@@ -84,6 +85,7 @@ class HeldConnection:
         self.is_closed = False
         self.is_spoilt = False
         self.may_be_read_only = False
+        self.may_have_session_lock = False
 
     def open(self) -> Any:
         """Return the driver's connection."""
@@ -230,6 +232,8 @@ class HeldConnection:
         if driver is None:
             return
         self.database.attendant.remove(self._watch)
+        # Once the command has ended, the code's own unlock is refused like any other statement.
+        self.is_spoilt |= self.may_have_session_lock and not self.is_committed
         try:
             driver.rollback()
             for name, value in self._original_characteristics.items():

@@ -28,6 +28,7 @@ class DjangoHold(Hold):
     def __init__(self, database: Database, watch: Watch, source: Any) -> None:
         super().__init__(database, watch)
         self._wrapper = sys.modules["django.db"].connections[source.alias]
+        self.django_alias = source.alias
         self._driver: Any = None
         self._is_close_due = False
 

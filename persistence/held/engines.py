@@ -74,7 +74,7 @@ class EngineHold(Hold):
             vars(self.pool)["connect"] = partial(_connect, self.pool)
         if isinstance(self._source, scoped_session):
             self._set_session_aside(self._source)
-            self._sessions.adopt_shared(self._source())  # The code's `Session.commit()` means it.
+            self._sessions.adopt(self._source())  # The code's `Session.commit()` means it.
         with self._sessions.following():
             yield
 
@@ -90,7 +90,8 @@ class EngineHold(Hold):
         if own := self._sessions.own:
             if not own.is_active:
                 raise describe_ignored_error()
-            own.flush()
+            if not own.dispatch.before_commit:  # Such a hook looks for the unwritten objects.
+                own.flush()
 
     def end_code(self) -> None:
         self.flush()
@@ -129,7 +130,7 @@ class EngineHold(Hold):
 class PlainHold(EngineHold):
     """Holds a connection of our plain engine, for a service that names no `database`."""
 
-    refuses_second_engine = False  # The application's own engine is all that its helpers have.
+    has_named_database = False  # The application's own engine is all that its helpers have.
 
     def __init__(self, database: Database, watch: Watch) -> None:
         super().__init__(database, watch, database.plain_engine)

@@ -13,6 +13,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.own_schema import qualify
+from persistence.held.statements import Kind, Statement
 
 FUNCTION_CACHE_SECONDS = 60.0
 
@@ -59,12 +60,30 @@ _SELECT_MISSING_GRANTS = """
     )
     FROM missing
 """
+# A function that is not volatile can still write, by calling one that is.
 _SELECT_WRITING_FUNCTIONS = sa.text("""
-    SELECT name FROM pg_proc, regexp_replace(lower(proname), '\\W', '_', 'g') AS name
-    WHERE provolatile = 'v' AND CASE
+    SELECT name FROM pg_proc AS called, regexp_replace(lower(proname), '\\W', '_', 'g') AS name
+    WHERE name = ANY (:names) AND CASE
         WHEN pronamespace = 'pg_catalog'::regnamespace THEN proname ~ '^(pg_notify|lo_.*|lowrite)$'
-        ELSE true
-    END AND name = ANY (:names)
+        WHEN provolatile = 'v' THEN true
+        ELSE EXISTS (
+            SELECT FROM pg_proc,
+                regexp_matches(lower(called.prosrc), '(\\w+)"?\\s*\\(', 'g') AS word
+            WHERE lower(proname) = word[1] AND provolatile = 'v'
+                AND pronamespace <> 'pg_catalog'::regnamespace
+        )
+    END
+""")
+_SELECT_WRITING_VIEWS = sa.text("""
+    WITH RECURSIVE writers (catalog, oid) AS (
+        SELECT 'pg_proc'::regclass, oid FROM pg_proc
+        WHERE provolatile = 'v' AND pronamespace <> 'pg_catalog'::regnamespace
+        UNION SELECT 'pg_class'::regclass, ev_class FROM writers
+        JOIN pg_depend ON refclassid = catalog AND refobjid = writers.oid
+        JOIN pg_rewrite ON classid = 'pg_rewrite'::regclass AND pg_rewrite.oid = objid
+    )
+    SELECT regexp_replace(lower(relname), '\\W', '_', 'g') FROM pg_class JOIN writers USING (oid)
+    WHERE catalog = 'pg_class'::regclass AND relkind = 'v'
 """)
 _OTHER_DATABASE_REMEDY = (
     "Let both name the same one. In a test, let the fixture `world_database_url` return the"
@@ -95,6 +114,7 @@ class Knowledge:
     facts_by_driver: WeakKeyDictionary[Any, Facts] = field(default_factory=WeakKeyDictionary)
     sqlite_identity: str | None = None
     writes_by_function: dict[str, bool] = field(default_factory=dict)
+    writing_views: Set[str] = frozenset()
     functions_expire_at: float = 0.0
 
 
@@ -163,16 +183,25 @@ def _require_same_database(own_identity: str, identity: str) -> None:
         )
 
 
-def has_writing_function(database: Database, names: Set[str]) -> bool:
-    """Tell whether one of these words names a volatile function. May raise `PersistenceError`."""
-    if not (names and database.is_postgresql):
+def may_write(database: Database, statement: Statement) -> bool:
+    """Tell whether a statement may write a table that it does not name as its target.
+
+    Raises:
+        PersistenceError: The catalogue cannot be read.
+    """
+    if statement.kind is Kind.OPAQUE:
+        return True
+    if not (database.is_postgresql and (statement.calls or statement.read_names)):
         return False
     knowledge = knowledge_of(database)
     if monotonic() > knowledge.functions_expire_at:
+        views = database.read_without_transaction(_SELECT_WRITING_VIEWS, {})
+        knowledge.writing_views = {name for (name,) in views}
         knowledge.writes_by_function = {}
         knowledge.functions_expire_at = monotonic() + FUNCTION_CACHE_SECONDS
     writes = knowledge.writes_by_function
-    if unknown := [name for name in names if name not in writes]:
+    if unknown := [name for name in statement.calls if name not in writes]:
         rows = database.read_without_transaction(_SELECT_WRITING_FUNCTIONS, {"names": unknown})
         writes.update({name: (name,) in rows for name in unknown})
-    return any(writes[name] for name in names)
+    has_writing_view = not knowledge.writing_views.isdisjoint(statement.read_names or ())
+    return has_writing_view or any(writes[name] for name in statement.calls)

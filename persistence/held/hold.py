@@ -4,7 +4,7 @@ import os
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import cache
 from time import monotonic
 from typing import Any
@@ -16,16 +16,8 @@ from persistence.engine import errors
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database, is_own_engine
 from persistence.held.connection import HeldConnection
-from persistence.held.examination import has_writing_function, read_identity
-from persistence.held.statements import Kind, read_statements
+from persistence.held.second_connections import SecondConnections
 from persistence.held.transactions import Transactions
-
-_SECOND_ENGINE_MESSAGE = (
-    "The code uses a second engine for its database, or a connection that it has opened before the"
-    " command. That is outside the command's transaction. Use only what the service has as"
-    " `database`, or move the work to a task."
-)
-_IDENTITY_KEY = "ddd_component_identity"
 
 _thread = threading.local()
 
@@ -55,16 +47,20 @@ class Hold(ABC):
     Attributes:
         connection: The real connection.
         transactions: Those of the code.
+        second_connections: The check of the code's other connections.
         hooks: What the code has asked to be called after its commits.
-        refuses_second_engine: Whether the project has named the only way to its database.
+        has_named_database: Whether the project has named the only way to its database.
+        django_alias: The name of the connection, if it is one of Django.
     """
 
-    refuses_second_engine = True
+    has_named_database = True
+    django_alias: str | None = None
 
     def __init__(self, database: Database, watch: Watch) -> None:
         self._watch = watch
         self.connection = HeldConnection(database, self, watch)
         self.transactions = Transactions(self.connection)
+        self.second_connections = SecondConnections(self.connection, self.transactions)
         self.hooks: list[Callable[[], object]] = []
 
     # The steps
@@ -76,9 +72,7 @@ class Hold(ABC):
         Raises:
             Exception: What `HeldConnection.explain` makes of an exception of the block.
         """
-        if self.refuses_second_engine:
-            _watch_all_engines()
-        with _being_current(self), self.leading():
+        with _being_current(self), self.leading(), self._watching_second_connections():
             try:
                 yield
             except Exception as error:  # Project code can raise anything.
@@ -88,6 +82,12 @@ class Hold(ABC):
                 raise explained.with_traceback(error.__traceback__) from None
             finally:
                 self.connection.close()
+
+    def _watching_second_connections(self) -> AbstractContextManager[None]:
+        if not self.has_named_database:
+            return nullcontext()
+        _watch_all_engines()
+        return self.second_connections.watching_django(self.django_alias)
 
     def flush(self) -> None:
         """Write the objects of `self.session`."""
@@ -168,34 +168,16 @@ def describe_ignored_error() -> errors.StatementRefused:
 @cache
 def _watch_all_engines() -> None:
     for name in ("do_execute", "do_executemany", "do_execute_no_params"):
-        sa.event.listen(sa.Engine, name, _refuse_second_engine)
+        sa.event.listen(sa.Engine, name, _check_engine)
 
 
-def _refuse_second_engine(cursor: object, sql: str, *rest: Any) -> None:
-    """Refuse a write that would outlast a rollback, and a read that would miss a commit."""
+def _check_engine(cursor: object, sql: str, *rest: Any) -> None:
     hold = current_hold()
     context = rest[-1]
-    if hold is None or context is None or not hold.refuses_second_engine:
+    if hold is None or context is None or not hold.has_named_database:
         return
     connection: sa.Connection = context.root_connection
     if hold.is_stand_in(connection) or is_own_engine(connection.engine):
         return
-    if connection.dialect.name != hold.connection.database.engine.name:
-        return
-    if not (hold.transactions.has_committed_write or _may_write(hold.connection.database, sql)):
-        return
-    if _IDENTITY_KEY not in connection.info:
-        identity = read_identity(connection.connection, connection.dialect.name)
-        connection.info[_IDENTITY_KEY] = identity
-    hold.connection.open()
-    if connection.info[_IDENTITY_KEY] == hold.connection.facts.identity:
-        hold.connection.end_with(errors.NotReproducible(_SECOND_ENGINE_MESSAGE))
-
-
-def _may_write(database: Database, sql: str) -> bool:
-    return any(
-        each.kind is Kind.OPAQUE
-        or each.written_tables
-        or has_writing_function(database, each.calls)
-        for each in read_statements(sql)
-    )
+    if hold.second_connections.needs_held_connection(sql, connection.dialect.name):
+        hold.second_connections.refuse_same_database(connection.connection, connection.info)

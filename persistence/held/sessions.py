@@ -1,7 +1,7 @@
 """Follows the ORM sessions of one command, and postpones their hooks until the real commit."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import cache, partial
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, SessionEvents
 
 from persistence.engine.errors import NotReproducible
 from persistence.held.hold import Hold, current_hold
+from persistence.held.postponed_hooks import NoteHistory, PostponedHooks
 
 _ROLLBACK_HOOK_MESSAGE = (
     "A session with `after_commit` and `after_rollback` hooks has rolled back after a commit. The"
@@ -19,10 +20,9 @@ _ROLLBACK_HOOK_MESSAGE = (
 )
 
 _DROPPED_WRITES_MESSAGE = (
-    "The code closes or removes its scoped session with uncommitted writes, which the worker would"
-    " have committed. Call `commit` or `rollback` first."
+    "The code closes or removes the handler's session with uncommitted writes, which the worker"
+    " would have committed. Call `commit` or `rollback` first."
 )
-_EXPIRED = object()
 
 _sessions_by_hold = WeakKeyDictionary[Hold, "Sessions"]()
 
@@ -36,7 +36,8 @@ class Sessions:
 
     def __init__(self, hold: Hold) -> None:
         self._hold = hold
-        self._postponed: dict[Session, _PostponedHooks] = {}
+        self._postponed: dict[Session, PostponedHooks] = {}
+        self._history = NoteHistory()
         self._connections: list[sa.Connection] = []
         self._has_dropped_writes = False
         self.own: Session | None = None
@@ -57,15 +58,13 @@ class Sessions:
         self.own = session
         self._follow(session)
         vars(session)["get_bind"] = partial(self._get_own_bind, session.get_bind)
-        vars(session)["close"] = _keep_open
+        vars(session)["close"] = partial(self._close_own, session)
         return session
 
-    def adopt_shared(self, session: Session) -> None:
-        """Adopt the session of a `scoped_session`, whose `close` and `remove` mean a rollback."""
-        self.adopt(session)
-        vars(session)["close"] = partial(self._close_shared, session)
-
-    def _close_shared(self, session: Session) -> None:
+    def _close_own(self, session: Session) -> None:
+        """Close a session of the application. That of the plain engine stays as it is."""
+        if not self._hold.has_named_database:
+            return
         transactions = self._hold.transactions
         writer_count = transactions.writer_count
         has_objects = bool(session.new or session.dirty or session.deleted)
@@ -97,7 +96,9 @@ class Sessions:
             sa.event.listen(session, "after_commit", _do_nothing)
             sa.event.remove(session, "after_commit", _do_nothing)
             dispatch = _dispatch_of(session)
-            dispatch.after_commit = _PostponedHooks(dispatch.after_commit, self._hold.hooks)
+            dispatch.after_commit = PostponedHooks(
+                dispatch.after_commit, self._hold.hooks, self._history
+            )
             self._postponed[session] = dispatch.after_commit
 
     def note_rollback(self, session: Session) -> None:
@@ -113,7 +114,7 @@ class Sessions:
         """Commit the handler's session. Raise if another has objects that it has not written."""
         if self._has_dropped_writes:
             self._hold.connection.end_with(NotReproducible(_DROPPED_WRITES_MESSAGE))
-        if self.own:
+        if self.own and (self.own.autobegin or self.own.in_transaction()):
             self.own.expire_on_commit = False  # They could not be loaded again.
             self.own.commit()
         if any(session.new or session.deleted for session in self._postponed):
@@ -130,60 +131,12 @@ class Sessions:
                 type(session).close(session)
 
 
-class _PostponedHooks:
-    """Takes the place of a session's `after_commit` listeners.
-
-    Attributes:
-        listeners: The real ones. Adding and removing a listener passes through to them.
-        is_due: A call has been postponed.
-    """
-
-    def __init__(self, listeners: Any, due_hooks: list[Callable[[], object]]) -> None:
-        self.listeners = listeners
-        self._due_hooks = due_hooks
-        self.is_due = False
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self.listeners, name)
-
-    def __call__(self, session: Session) -> None:
-        if not self.listeners:
-            return
-        self.is_due = True
-        loaded = [(each, dict(vars(each))) for each in session]
-        for listener in self.listeners:
-            self._due_hooks.append(partial(_call_with_loaded_values, listener, session, loaded))
-
-
-def _call_with_loaded_values(
-    listener: Callable[[Session], object], session: Session, loaded: list[tuple[object, Any]]
-) -> None:
-    """Call a hook, which expects the session's objects as they were at its commit."""
-    with ExitStack() as replacements:
-        for each, values in loaded:
-            now = vars(each)
-            lost = {name: old for name, old in values.items() if now.get(name, _EXPIRED) is not old}
-            replacements.callback(_restore, now, lost.keys(), dict(now))
-            now.update(lost)
-        listener(session)
-
-
-def _restore(attributes: dict[str, Any], names: Iterable[str], values: Mapping[str, Any]) -> None:
-    for name in names:
-        attributes.pop(name, None)
-    attributes.update({name: values[name] for name in names if name in values})
-
-
 def _dispatch_of(session: Session) -> Any:
     return session.dispatch
 
 
 def _has_joined(session: Session) -> bool:
     return isinstance(session.bind, sa.Connection)
-
-
-def _keep_open() -> None:
-    """Do nothing, so that `with self.session:` leaves the command's work as it is."""
 
 
 def _do_nothing(session: Session) -> None:

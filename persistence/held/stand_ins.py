@@ -79,6 +79,15 @@ class StandIn:
         else:
             setattr(self._held.open(), name, value)
 
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, error_class: object, *_: object) -> None:
+        if error_class:
+            self.rollback()
+        else:
+            self.commit()
+
     def set_isolation_level(self, level: object) -> None:
         if level == _PSYCOPG2_AUTOCOMMIT_LEVEL:
             self.switch_autocommit(True)

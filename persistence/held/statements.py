@@ -35,6 +35,8 @@ class Statement(NamedTuple):
         has_effect: A rollback would undo more than its writes, such as a lock.
         chooses_read_only: It may make its transaction read-only.
         sets_constraints: It changes when its transaction checks constraints.
+        avoids_locks: Its result depends on the locks of others, for which it does not wait.
+        temporary_table: The table that it creates with `ON COMMIT DROP` or `DELETE ROWS`.
     """
 
     kind: Kind
@@ -45,6 +47,8 @@ class Statement(NamedTuple):
     has_effect: bool = False
     chooses_read_only: bool = False
     sets_constraints: bool = False
+    avoids_locks: bool = False
+    temporary_table: str = ""
 
 
 class Settings(NamedTuple):
@@ -64,6 +68,12 @@ _SPACED_DOT_PATTERN = re.compile(r"\s?\.\s?")
 _PLAIN_BEGIN_PATTERN = re.compile(r"\s*begin(\s+(deferred|immediate|exclusive|transaction))*\s*")
 _ROW_LOCK_PATTERN = re.compile(r"\bfor\s+((no\s+key\s+)?update|(key\s+)?share)\b")
 _OTHER_EFFECT_PATTERN = re.compile(r"^\s*(lock|declare)\b|\bpg_(try_)?advisory")
+_NO_WAIT_PATTERN = re.compile(r"\bskip\s+locked\b|\bnowait\b|\bpg_try_advisory")
+_TEMPORARY_TABLE_PATTERN = re.compile(
+    r"\s*create\s[\w\s]*?\btable\s+(?:if\s+not\s+exists\s+)?(?:\w+\.)?(\w+)"
+    r".*\bon\s+commit\s+(?:drop|delete)\b",
+    re.DOTALL,
+)
 _TARGET_PATTERN = re.compile(
     r"\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+(?:only\s+)?(?:\w+\.)*(?!set\b)(\w+)"
 )
@@ -123,6 +133,8 @@ def _read(text: str) -> Statement:
         )
     if verb in _QUERY_VERBS:
         return _read_query(text)
+    if table := _TEMPORARY_TABLE_PATTERN.match(text):
+        return Statement(Kind.OPAQUE, temporary_table=table[1])
     return Statement(Kind.HARMLESS if verb in _HARMLESS_VERBS else Kind.OPAQUE)
 
 
@@ -142,6 +154,7 @@ def _read_query(text: str) -> Statement:
         read_names=frozenset(_UNQUALIFIED_NAME_PATTERN.findall(sources)) if reads else None,
         calls=frozenset(_CALL_PATTERN.findall(sources)),
         has_effect=bool(lock_count or _OTHER_EFFECT_PATTERN.search(text)),
+        avoids_locks=_NO_WAIT_PATTERN.search(text) is not None,
     )
 
 

@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 from persistence.engine.errors import NotReproducible, PersistenceError
 from persistence.held import dirty_reads
 from persistence.held.connection import HeldConnection
-from persistence.held.examination import has_writing_function
+from persistence.held.examination import may_write
 from persistence.held.settings import LocalSettings
 from persistence.held.statements import Kind, Statement, read_settings, read_statements
 
@@ -53,6 +53,22 @@ _READ_ONLY_OTHER_MESSAGE = (
 _LATE_READ_ONLY_MESSAGE = (
     "A transaction becomes read-only after it has written. Commit the writes first."
 )
+_SHARED_LOCKS_MESSAGE = (
+    "A session avoids locks while another may hold some. In one transaction, it would not see"
+    f" those. {_TWO_SESSIONS_REMEDY}"
+)
+_EARLY_UNLOCK_MESSAGE = (
+    "The code releases an advisory lock after a commit. The next holder would not see that commit,"
+    " which becomes real only when the handler returns. Use `pg_advisory_xact_lock` instead."
+)
+_TEMPORARY_TABLE_MESSAGE = (
+    "The code uses a temporary table again after a commit, but its `ON COMMIT` acts only when the"
+    " handler returns. Leave that clause out, and empty or drop the table yourself."
+)
+_SESSION_LOCKS = frozenset(
+    f"pg_{way}advisory_lock{mode}" for way in ("", "try_") for mode in ("", "_shared")
+)
+_UNLOCKS = frozenset(f"pg_advisory_unlock{mode}" for mode in ("", "_shared", "_all"))
 _CROSSED_SAVEPOINTS_MESSAGE = f"The savepoints of two sessions overlap. {_TWO_SESSIONS_REMEDY}"
 _FAILED_OTHER_MESSAGE = (
     "A session is used while a statement of another one has failed. Roll that one back first."
@@ -102,6 +118,7 @@ class CodeTransaction:
         mark: Where its rollback returns to.
         last_effect: The number of its latest effect, or 0.
         written_tables: The tables that its statements have named as targets.
+        temporary_tables: Those that its commit would empty or drop.
         has_opaque_write: It may have written any table.
         has_set_constraints: It has changed when constraints are checked.
     """
@@ -111,6 +128,7 @@ class CodeTransaction:
     mark: Savepoint | None = None
     last_effect: int = 0
     written_tables: set[str] = field(default_factory=set)
+    temporary_tables: set[str] = field(default_factory=set)
     has_opaque_write: bool = False
     has_set_constraints: bool = False
 
@@ -135,6 +153,7 @@ class Transactions:
         self._numbers = count(1)
         self._effect_count = 0
         self._last_committed_effect = 0
+        self._stale_tables: set[str] = set()  # A real commit would have emptied them.
         self._has_begun = False  # the real transaction
         self._is_ending = False
         self.has_committed_write = False
@@ -204,14 +223,19 @@ class Transactions:
         if statement.kind in (Kind.RELEASE, Kind.ROLLBACK_TO):
             self._check_end_of_savepoint(transaction, statement)
         if statement.kind in (Kind.QUERY, Kind.OPAQUE):
+            self._check_after_commits(statement)
             self._connection.before_query()
-        is_opaque = statement.kind is Kind.OPAQUE or self._calls_writing_function(statement)
+        is_opaque = self._may_write(statement)
         for other in self._open:
             if other is not transaction and statement.kind in (Kind.QUERY, Kind.OPAQUE):
                 self._check_beside(other, statement, is_opaque=is_opaque)
         transaction.written_tables |= statement.written_tables
         transaction.has_opaque_write |= is_opaque
         transaction.has_set_constraints |= statement.sets_constraints
+        if statement.temporary_table:
+            transaction.temporary_tables.add(statement.temporary_table)
+        if not _SESSION_LOCKS.isdisjoint(statement.calls):
+            self._connection.may_have_session_lock = True
         if statement.chooses_read_only:
             if transaction.has_written:
                 self._refuse(_LATE_READ_ONLY_MESSAGE)
@@ -219,10 +243,21 @@ class Transactions:
         if is_opaque or statement.written_tables or statement.has_effect:
             self._count_effect(transaction)
 
+    def _check_after_commits(self, query: Statement) -> None:
+        """Refuse a query that relies on the code's commits being real."""
+        if self.has_committed_write and not _UNLOCKS.isdisjoint(query.calls):
+            self._refuse(_EARLY_UNLOCK_MESSAGE)
+        if self._stale_tables:
+            names = {query.temporary_table, *query.written_tables, *(query.read_names or ())}
+            if names & self._stale_tables:
+                self._refuse(_TEMPORARY_TABLE_MESSAGE)
+
     def _check_beside(self, other: CodeTransaction, query: Statement, *, is_opaque: bool) -> None:
         """Refuse a query that another open transaction may affect."""
         if other.is_read_only and (is_opaque or query.written_tables):
             self._refuse(_READ_ONLY_OTHER_MESSAGE)
+        if query.avoids_locks and other.last_effect:
+            self._refuse(_SHARED_LOCKS_MESSAGE)
         if not other.has_written:
             return
         if is_opaque or (other.has_opaque_write and query.read_names is not None):
@@ -230,9 +265,9 @@ class Transactions:
         if dirty_reads.may_read(self._connection, query, other.written_tables):
             self._refuse(_DIRTY_READ_MESSAGE)
 
-    def _calls_writing_function(self, statement: Statement) -> bool:
+    def _may_write(self, statement: Statement) -> bool:
         try:
-            return has_writing_function(self._connection.database, statement.calls)
+            return may_write(self._connection.database, statement)
         except PersistenceError as error:
             self._connection.end_with(error)
 
@@ -340,6 +375,7 @@ class Transactions:
             self._active = None
         self._last_committed_effect = max(self._last_committed_effect, transaction.last_effect)
         self.has_committed_write |= transaction.has_written
+        self._stale_tables |= transaction.temporary_tables
         self._open.remove(transaction)
 
     def _is_still_read_only(self, transaction: CodeTransaction) -> bool:

@@ -67,8 +67,8 @@ class ServiceHandler:
 
     Attributes:
         session: An ordinary SQLAlchemy session from the `database` of its `Service`, which each
-            command gets anew. The worker commits it after the method. `close` does nothing,
-            except for that of a `scoped_session`. With Django, there is none.
+            command gets anew. The worker commits it after the method. Without a `database`,
+            its `close` does nothing. With Django, there is none.
         now: The time at which the command is applied, in UTC and by the database's clock.
         context: The `CommandContext` of the running command.
 

@@ -452,6 +452,18 @@ def raw_connection(call):
 
 
 @portable
+def block_of_raw_connection(call):
+    with closing(call.engine.raw_connection()) as raw:
+        if call.engine.driver != "psycopg2":  # Only that driver documents such blocks for a pool.
+            return
+        with raw.driver_connection as connection:
+            connection.cursor().execute(RAISE_BALANCE_SQL)
+        with suppress(ZeroDivisionError), raw.driver_connection as connection:
+            connection.cursor().execute(RAISE_BALANCE_SQL)
+            raise ZeroDivisionError
+
+
+@portable
 def commit_of_driver(call):
     call.session.execute(RAISE_BALANCE)
     call.session.connection().connection.driver_connection.commit()

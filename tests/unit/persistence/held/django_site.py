@@ -22,14 +22,15 @@ def django_site(url: sa.URL, **settings: Any) -> Iterator[SimpleNamespace]:
     sys.modules.update(_modules)
     try:
         site = _set_up()
-        databases = {"default": _describe(url) | settings}
+        databases = {"default": _describe(url) | settings, "second": _describe(url)}
         connections = site.db.connections
         connections.settings = connections.configure_settings(databases)
-        connections["default"] = connections.create_connection("default")
+        for alias in databases:
+            connections[alias] = connections.create_connection(alias)
         try:
             yield site
         finally:
-            connections["default"].close()
+            connections.close_all()
     finally:
         _modules.update(_take_modules())
         sys.modules.update(of_others)

@@ -8,6 +8,7 @@ from structlog.testing import capture_logs
 
 from persistence.engine.errors import DatabaseUnavailable, UnsuitableDatabase
 from tests.unit.persistence.held.bodies import RAISE_BALANCE_SQL, SELECT_BALANCE, reject_second
+from tests.unit.persistence.held.django_site import django_site
 from tests.unit.persistence.held.judge import DJANGO, balances, create_engine, on, run_sql
 
 
@@ -308,7 +309,16 @@ def test_what_one_transaction_cannot_do_is_refused_and_the_next_command_works(ju
         with engine.begin() as connection:
             run_sql(connection, RAISE_BALANCE_SQL)
 
+    def write_by_second_alias(call):
+        call.app.Account.objects.using("second").update(balance=0)
+
+    def read_by_second_alias(call):
+        raise_balance(call)
+        call.app.Account.objects.using("second").get(id=1)
+
     for body, remedy in [
+        (write_by_second_alias, "second engine or alias"),
+        (read_by_second_alias, "second engine or alias"),
         (commit_as_text, "Call `commit` or `rollback` instead"),
         (left_open, "Commit them"),
         (left_in_atomic, "Commit them"),
@@ -317,6 +327,12 @@ def test_what_one_transaction_cannot_do_is_refused_and_the_next_command_works(ju
     ]:
         assert remedy in judge.refusal_of(body)
         assert balances(judge.compare(nested_atomic)) == [13, 10]
+
+
+@on("psycopg-maker")
+def test_its_orm_is_a_second_connection_beside_a_sessionmaker(judge):
+    with django_site(judge.database.url) as site:
+        assert "or alias" in judge.refusal_of(lambda _: site.Account.objects.update(balance=0))
 
 
 @on("psycopg-django")

@@ -1,5 +1,7 @@
 """The `after_commit` hooks of a command's sessions are called after the real commit."""
 
+from functools import partial
+
 from sqlalchemy import event
 from structlog.testing import capture_logs
 
@@ -143,6 +145,98 @@ def test_hooks_that_collect_jobs_until_a_commit_or_a_rollback_work_or_are_refuse
 
     assert judge.compare(ending_by("rollback", "commit")).heard == ["commit"] * 3
     assert "Take a new session" in judge.refusal_of(ending_by("commit", "rollback"))
+
+
+def overwritten_before_each_commit(call, listen):
+    def collect(session):
+        session.changes = [each.note for each in session.new]
+
+    def send(session):
+        call.heard.extend(session.changes)
+        session.changes = None
+
+    listen("before_commit", collect)
+    listen("after_commit", send)
+    return lambda note: None
+
+
+def cleared_when_the_transaction_ends(call, listen):
+    listen("after_commit", lambda it: call.heard.extend(it.info.get("mails", [])))
+    listen("after_transaction_end", lambda it, ended: ended.parent or it.info.pop("mails", None))
+    return lambda note: call.session.info.setdefault("mails", []).append(note)
+
+
+def emptied_when_the_transaction_ends(call, listen):
+    call.session.info["mails"] = mails = set()
+    listen("after_commit", lambda it: call.heard.extend(sorted(it.info["mails"])))
+    listen("after_transaction_end", lambda it, ended: ended.parent or mails.clear())
+    return mails.add
+
+
+def taken_by_the_hook(call, listen):
+    listen("after_commit", lambda it: call.heard.append(list(it.info.pop("mails", []))))
+    return lambda note: call.session.info.setdefault("mails", []).append(note)
+
+
+def emptied_by_the_hook_outside_savepoints(call, listen):
+    def send(session):
+        if not session.in_nested_transaction():
+            call.heard.append(dict(mails))
+            session.info["mails"].clear()
+
+    call.session.info["mails"] = mails = {}
+    listen("after_commit", send)
+    return lambda note: mails.update({note: 1})
+
+
+@on(*KINDS)
+def test_a_hook_finds_the_notes_of_its_own_commit(judge):
+    def with_notes(prepare, commit_count):
+        def body(call):
+            keep = prepare(call, partial(event.listen, call.session))
+            for number in range(commit_count):
+                with call.session.begin_nested():
+                    call.session.execute(RAISE_BALANCE)
+                post(call.session, f"{call.name} {number}")
+                keep(f"{call.name} {number}")
+                call.session.commit()
+            post(call.session, call.name)
+            keep(call.name)
+
+        body.__name__ = f"{prepare.__name__}, {commit_count}"
+        return body
+
+    ways = [
+        overwritten_before_each_commit,
+        cleared_when_the_transaction_ends,
+        emptied_when_the_transaction_ends,
+        taken_by_the_hook,
+        emptied_by_the_hook_outside_savepoints,
+    ]
+    judge.compare_each([with_notes(way, count) for way in ways for count in (0, 2)])
+
+
+@on(*KINDS)
+def test_a_hook_does_not_find_the_notes_of_later_work_that_is_dropped(judge):
+    def body(call):
+        with call.new_session() as helper:
+            event.listen(helper, "after_commit", lambda it: call.heard.extend(it.info.pop("mails")))
+            helper.info["mails"] = [call.name]
+            helper.execute(RAISE_BALANCE)
+            helper.commit()
+            helper.info.setdefault("mails", []).append("dropped")
+
+    assert judge.compare(body).heard == list(NAMES)
+
+
+@on("sqlite-maker")
+def test_a_session_may_need_an_explicit_begin(judge):
+    def body(handler):
+        with handler.session.begin():
+            handler.session.execute(RAISE_BALANCE)
+
+    judge.app.source.configure(autobegin=False)
+    assert (judge.consumer.run(body), judge.consumer.balances()) == (["applied"], [11, 10])
 
 
 @on("psycopg2-scoped", "sqlite-scoped")

@@ -7,6 +7,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import IntegrityError
 
 from tests.support.callbacks import Account, credit
+from tests.support.waiting import wait_for
 from tests.unit.persistence.held.bodies import (
     RAISE_BALANCE,
     SELECT_BALANCE,
@@ -18,6 +19,7 @@ from tests.unit.persistence.held.bodies import (
 from tests.unit.persistence.held.judge import DRIVERS, balances, on, run_sql
 
 ONE_SESSION = "Use one session"
+TRY_LOCK = "SELECT pg_try_advisory_xact_lock(42)"
 NO_TEXT = "Call `commit` or `rollback` instead"
 
 
@@ -140,6 +142,29 @@ def write_beside_read_only_session(call):
         helper.execute(RAISE_BALANCE)
 
 
+def skipping_locks_of_another(call):
+    query = "SELECT id FROM app_accounts LIMIT 1 FOR UPDATE SKIP LOCKED"
+    call.sql(query)
+    with call.new_session() as helper:
+        run_sql(helper, query)
+
+
+def unlock_after_commit(call):
+    call.sql("SELECT pg_advisory_lock(42)")
+    call.session.execute(RAISE_BALANCE)
+    call.session.commit()
+    call.sql("SELECT pg_advisory_unlock(42)")
+
+
+def staging_twice(on_commit):
+    def body(call):
+        for _ in range(2):
+            call.sql(f"CREATE TEMP TABLE IF NOT EXISTS staged (n int) ON COMMIT {on_commit}")
+            call.session.commit()
+
+    return body
+
+
 def block_of_driver(call):
     driver = call.session.connection().connection.driver_connection
     driver.set_session(
@@ -162,8 +187,40 @@ def test_what_postgresql_cannot_do_in_one_transaction_is_refused(judge):
             (read_only_after_write, "Commit the writes first"),
             (write_beside_read_only_session, ONE_SESSION),
             (block_of_driver, "the savepoints of the session instead"),
+            (skipping_locks_of_another, ONE_SESSION),
+            (unlock_after_commit, "Use `pg_advisory_xact_lock`"),
+            (staging_twice("DROP"), "empty or drop the table yourself"),
+            (staging_twice("DELETE ROWS"), "empty or drop the table yourself"),
         ],
     )
+    wait_for(lambda: judge.execute(TRY_LOCK) == [(True,)], "the end of the advisory lock")
+
+
+@on("psycopg-maker")
+def test_a_write_behind_a_view_or_a_stable_function_is_kept_or_undone(judge):
+    judge.execute(STORED_FUNCTION)
+    judge.execute("""
+        CREATE VIEW app_inner AS SELECT withdraw(1);
+        CREATE VIEW app_outer AS SELECT * FROM app_inner;
+        CREATE FUNCTION wrapped() RETURNS int STABLE LANGUAGE plpgsql
+        AS 'BEGIN RETURN withdraw(1); END'
+    """)
+
+    def body(call):
+        for end in ("commit", "rollback", "commit", "rollback"):
+            call.sql(call.name)
+            getattr(call.session, end)()
+
+    assert balances(judge.compare(body, ["SELECT * FROM app_outer", "SELECT wrapped()"])) == [6, 10]
+
+
+@on("psycopg-maker", "sqlite-engine")
+def test_closing_the_session_cannot_drop_a_write_unnoticed(judge):
+    def body(call):
+        with call.session as session:
+            session.execute(RAISE_BALANCE)
+
+    assert "Call `commit` or `rollback` first" in judge.refusal_of(body)
 
 
 def write_and_read(write, read):
