@@ -11,6 +11,7 @@ code's commits are savepoints. Begin with `hold.py`.
 | `second_connections.py` | which use of other connections is refused                       |
 | `sessions.py`           | the ORM's sessions                                              |
 | `postponed_hooks.py`    | their `after_commit` hooks                                      |
+| `notes.py`              | what the code keeps in a session for these                      |
 | `stand_ins.py`          | the connections and cursors that the code gets                  |
 | `transactions.py`       | its transactions as savepoints, and what these cannot reproduce |
 | `dirty_reads.py`        | whether one of them may read what another has not committed     |

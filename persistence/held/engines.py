@@ -49,7 +49,6 @@ class EngineHold(Hold):
         self._engine = engine_of(source)
         self._pooled: Any = None
         self._sessions = Sessions(self)
-        self._earlier_session: Session | None = None
         self.pool = self._engine.pool
 
     @property
@@ -73,17 +72,10 @@ class EngineHold(Hold):
         if "connect" not in vars(self.pool):
             vars(self.pool)["connect"] = partial(_connect, self.pool)
         if isinstance(self._source, scoped_session):
-            self._set_session_aside(self._source)
+            self._source.remove()  # The thread's session may have a real connection.
             self._sessions.adopt(self._source())  # The code's `Session.commit()` means it.
         with self._sessions.following():
             yield
-
-    def _set_session_aside(self, scoped: scoped_session[Any]) -> None:
-        """Keep the session that `ON_START` or a test has used, and its objects, for afterwards."""
-        if scoped.registry.has():
-            self._earlier_session = scoped()
-            scoped.rollback()  # It may have the pool's only connection, or a lock.
-            scoped.registry.clear()
 
     def flush(self) -> None:
         super().flush()
@@ -103,8 +95,6 @@ class EngineHold(Hold):
         self._sessions.close()
         if isinstance(self._source, scoped_session):
             self._source.remove()
-            if self._earlier_session:
-                self._source.registry.set(self._earlier_session)
 
     def take_connection(self) -> Any:
         self._pooled = self._engine.raw_connection()  # Under `explore`, that is the sandbox's.

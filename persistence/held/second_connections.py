@@ -5,7 +5,7 @@ Its write would outlast a rollback, and its read would miss a commit of the code
 
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any
 
@@ -49,12 +49,13 @@ class SecondConnections:
     @contextmanager
     def watching_django(self, held_alias: str | None) -> Iterator[None]:
         """Check this thread's connections of Django during a block, if the project uses it."""
-        is_used = "django.db" in sys.modules and sys.modules["django.conf"].settings.configured
         with ExitStack() as watches:
-            for wrapper in sys.modules["django.db"].connections.all() if is_used else ():
+            for wrapper in _connections_of_django():
                 if wrapper.alias != held_alias:
                     check = partial(self._check_and_execute, wrapper, {})
-                    watches.enter_context(wrapper.execute_wrapper(check))
+                    # `execute_wrapper` would remove the last one, which the code may add meanwhile.
+                    wrapper.execute_wrappers.insert(0, check)
+                    watches.callback(wrapper.execute_wrappers.remove, check)
             yield
 
     def _check_and_execute(
@@ -63,3 +64,13 @@ class SecondConnections:
         if self.needs_held_connection(str(sql), wrapper.vendor):
             self.refuse_same_database(wrapper.connection, cache)
         return execute(sql, *rest)
+
+
+def _connections_of_django() -> Iterator[Any]:
+    if not ("django.db" in sys.modules and sys.modules["django.conf"].settings.configured):
+        return
+    connections = sys.modules["django.db"].connections
+    for alias in connections:
+        # The code cannot use an alias whose driver is missing.
+        with suppress(sys.modules["django.core.exceptions"].ImproperlyConfigured):
+            yield connections[alias]

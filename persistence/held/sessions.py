@@ -11,14 +11,19 @@ from sqlalchemy.orm import Session, SessionEvents
 
 from persistence.engine.errors import NotReproducible
 from persistence.held.hold import Hold, current_hold
-from persistence.held.postponed_hooks import NoteHistory, PostponedHooks
+from persistence.held.notes import NoteHistory
+from persistence.held.postponed_hooks import PostponedHooks
 
 _ROLLBACK_HOOK_MESSAGE = (
     "A session with `after_commit` and `after_rollback` hooks has rolled back after a commit. The"
     " first is called only after the real commit, so the two would swap. Take a new session after"
     " the commit."
 )
-
+_DERIVED_NOTE_MESSAGE = (
+    "Between two commits, the code changes a number or makes a longer copy of a list, in a session"
+    " with `after_commit` hooks. These are called only after the real commit, and might count"
+    " something twice. Append to one list, or take a new session after the commit."
+)
 _DROPPED_WRITES_MESSAGE = (
     "The code closes or removes the handler's session with uncommitted writes, which the worker"
     " would have committed. Call `commit` or `rollback` first."
@@ -119,6 +124,16 @@ class Sessions:
             self.own.commit()
         if any(session.new or session.deleted for session in self._postponed):
             self._hold.transactions.refuse_uncommitted()
+        self._enclose_hooks()
+
+    def _enclose_hooks(self) -> None:
+        """Have the notes wound back before the hooks, and get their last changes afterwards."""
+        if self._history.has_derived_note:
+            self._hold.connection.end_with(NotReproducible(_DERIVED_NOTE_MESSAGE))
+        self._hold.hooks.insert(0, self._history.wind_back)
+        for session, postponed in self._postponed.items():
+            if postponed.is_due:
+                self._hold.hooks.extend(self._history.record(session))
 
     def close(self) -> None:
         """Let no session keep a stand-in. After a failure, their objects have undone values."""

@@ -35,7 +35,7 @@ class Statement(NamedTuple):
         has_effect: A rollback would undo more than its writes, such as a lock.
         chooses_read_only: It may make its transaction read-only.
         sets_constraints: It changes when its transaction checks constraints.
-        avoids_locks: Its result depends on the locks of others, for which it does not wait.
+        avoids_locks: Its result depends on the row locks of others, for which it does not wait.
         temporary_table: The table that it creates with `ON COMMIT DROP` or `DELETE ROWS`.
     """
 
@@ -68,7 +68,7 @@ _SPACED_DOT_PATTERN = re.compile(r"\s?\.\s?")
 _PLAIN_BEGIN_PATTERN = re.compile(r"\s*begin(\s+(deferred|immediate|exclusive|transaction))*\s*")
 _ROW_LOCK_PATTERN = re.compile(r"\bfor\s+((no\s+key\s+)?update|(key\s+)?share)\b")
 _OTHER_EFFECT_PATTERN = re.compile(r"^\s*(lock|declare)\b|\bpg_(try_)?advisory")
-_NO_WAIT_PATTERN = re.compile(r"\bskip\s+locked\b|\bnowait\b|\bpg_try_advisory")
+_NO_WAIT_PATTERN = re.compile(r"\bskip\s+locked\b|\bnowait\b")
 _TEMPORARY_TABLE_PATTERN = re.compile(
     r"\s*create\s[\w\s]*?\btable\s+(?:if\s+not\s+exists\s+)?(?:\w+\.)?(\w+)"
     r".*\bon\s+commit\s+(?:drop|delete)\b",

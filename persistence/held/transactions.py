@@ -129,6 +129,7 @@ class CodeTransaction:
     last_effect: int = 0
     written_tables: set[str] = field(default_factory=set)
     temporary_tables: set[str] = field(default_factory=set)
+    has_advisory_lock: bool = False
     has_opaque_write: bool = False
     has_set_constraints: bool = False
 
@@ -234,6 +235,7 @@ class Transactions:
         transaction.has_set_constraints |= statement.sets_constraints
         if statement.temporary_table:
             transaction.temporary_tables.add(statement.temporary_table)
+        transaction.has_advisory_lock |= any("advisory" in name for name in statement.calls)
         if not _SESSION_LOCKS.isdisjoint(statement.calls):
             self._connection.may_have_session_lock = True
         if statement.chooses_read_only:
@@ -257,6 +259,8 @@ class Transactions:
         if other.is_read_only and (is_opaque or query.written_tables):
             self._refuse(_READ_ONLY_OTHER_MESSAGE)
         if query.avoids_locks and other.last_effect:
+            self._refuse(_SHARED_LOCKS_MESSAGE)
+        if other.has_advisory_lock and any("pg_try_advisory" in name for name in query.calls):
             self._refuse(_SHARED_LOCKS_MESSAGE)
         if not other.has_written:
             return

@@ -570,6 +570,13 @@ def advisory_lock(call):
 
 
 @for_postgresql
+def advisory_lock_of_helper(call):
+    call.session.execute(RAISE_BALANCE)
+    with call.new_session() as helper, helper.begin():
+        return run_sql(helper, "SELECT pg_try_advisory_xact_lock(7)")
+
+
+@for_postgresql
 def temporary_table(call):
     call.sql("CREATE TEMPORARY TABLE staged ON COMMIT DROP AS SELECT * FROM app_accounts")
     return call.sql("SELECT sum(balance) FROM staged")

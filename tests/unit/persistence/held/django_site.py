@@ -24,13 +24,15 @@ def django_site(url: sa.URL, **settings: Any) -> Iterator[SimpleNamespace]:
         site = _set_up()
         databases = {"default": _describe(url) | settings, "second": _describe(url)}
         connections = site.db.connections
-        connections.settings = connections.configure_settings(databases)
+        without_driver = {"unused": {"ENGINE": "django.db.backends.oracle"}}
+        connections.settings = connections.configure_settings(databases | without_driver)
         for alias in databases:
             connections[alias] = connections.create_connection(alias)
         try:
             yield site
         finally:
-            connections.close_all()
+            for alias in databases:
+                connections[alias].close()
     finally:
         _modules.update(_take_modules())
         sys.modules.update(of_others)

@@ -168,6 +168,12 @@ def closed_in_atomic(call):
     post(call, call.name)
 
 
+def tracer_of_second_alias(call):
+    second = call.app.db.connections["second"]
+    second.execute_wrappers.append(lambda execute, *arguments: execute(*arguments))
+    return call.app.Account.objects.using("second").count()
+
+
 def hook_that_writes(call):
     with call.app.transaction.atomic():
         raise_balance(call)
@@ -218,6 +224,7 @@ PORTABLE = [
     raw_query,
     closed_connection,
     closed_in_atomic,
+    tracer_of_second_alias,
     hook_that_writes,
 ]
 

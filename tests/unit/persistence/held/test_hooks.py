@@ -2,6 +2,7 @@
 
 from functools import partial
 
+import pytest
 from sqlalchemy import event
 from structlog.testing import capture_logs
 
@@ -174,7 +175,7 @@ def emptied_when_the_transaction_ends(call, listen):
 
 
 def taken_by_the_hook(call, listen):
-    listen("after_commit", lambda it: call.heard.append(list(it.info.pop("mails", []))))
+    listen("after_commit", lambda it: call.heard.append(it.info.pop("mails", [])))
     return lambda note: call.session.info.setdefault("mails", []).append(note)
 
 
@@ -230,6 +231,36 @@ def test_a_hook_does_not_find_the_notes_of_later_work_that_is_dropped(judge):
 
 
 @on("sqlite-maker")
+def test_a_shared_cache_keeps_the_changes_of_the_code_and_of_hooks(judge):
+    cache = {"stale": 0, "evicted": 0}
+
+    def body(call):
+        postings = call.session.get(Account, 1).postings
+        with call.new_session(info={"cache": cache, "postings": postings}) as helper:
+            event.listen(helper, "after_commit", lambda it: it.info["cache"].pop("evicted"))
+            helper.execute(RAISE_BALANCE)
+            helper.commit()
+        del cache["stale"]
+        cache["new"] = 1
+
+    assert judge.run_as_service([(body, "first")]).statuses == ["applied"]
+    assert cache == {"new": 1}
+
+
+@pytest.mark.parametrize(("nothing", "one"), [([], ["mail"]), (0, 1)])
+@on("sqlite-maker")
+def test_a_note_that_builds_on_that_of_an_earlier_commit_is_refused(judge, nothing, one):
+    def body(call):
+        info = call.session.info
+        event.listen(call.session, "after_commit", lambda _: call.heard.append(info.pop("due")))
+        for _ in range(2):
+            info["due"] = info.get("due", nothing) + one
+            call.session.commit()
+
+    assert "Append to one list" in judge.refusal_of(body)
+
+
+@on("sqlite-maker")
 def test_a_session_may_need_an_explicit_begin(judge):
     def body(handler):
         with handler.session.begin():
@@ -242,7 +273,7 @@ def test_a_session_may_need_an_explicit_begin(judge):
 @on("psycopg2-scoped", "sqlite-scoped")
 def test_the_code_shares_its_session_with_a_scoped_session(judge):
     scoped = judge.app.source
-    account = scoped.get(Account, 1)  # as the application or a test may do first
+    scoped.get(Account, 1)  # as the application may do at its start
     sessions = []
 
     def body(call):
@@ -253,6 +284,4 @@ def test_the_code_shares_its_session_with_a_scoped_session(judge):
     assert judge.run_as_service(backlog_of(body)).results == [True] * 3
     assert judge.consumer.balances() == [13, 10]
     assert len(set(sessions)) == 3
-    assert scoped() not in sessions
-    assert account.balance == 13
-    scoped.remove()
+    assert not scoped.registry.has()

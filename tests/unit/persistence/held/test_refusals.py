@@ -149,6 +149,12 @@ def skipping_locks_of_another(call):
         run_sql(helper, query)
 
 
+def trying_lock_of_another(call):
+    call.sql("SELECT pg_advisory_xact_lock(7)")
+    with call.new_session() as helper:
+        run_sql(helper, "SELECT pg_try_advisory_xact_lock(7)")
+
+
 def unlock_after_commit(call):
     call.sql("SELECT pg_advisory_lock(42)")
     call.session.execute(RAISE_BALANCE)
@@ -188,6 +194,7 @@ def test_what_postgresql_cannot_do_in_one_transaction_is_refused(judge):
             (write_beside_read_only_session, ONE_SESSION),
             (block_of_driver, "the savepoints of the session instead"),
             (skipping_locks_of_another, ONE_SESSION),
+            (trying_lock_of_another, ONE_SESSION),
             (unlock_after_commit, "Use `pg_advisory_xact_lock`"),
             (staging_twice("DROP"), "empty or drop the table yourself"),
             (staging_twice("DELETE ROWS"), "empty or drop the table yourself"),
