@@ -24,6 +24,11 @@ _NOT_FIRST_MESSAGE = (
     " can run a statement that commits by itself. Choose the level first, or for the whole engine."
     " Move other such work to a task."
 )
+_REAL_CURSOR_MESSAGE = (
+    "A function of psycopg2 needs the driver's own connection or cursor, which a command does not"
+    " get. Turn composed SQL into text by `cursor.mogrify(query)` first. Register types for all"
+    " connections, or in the engine's `connect` hook."
+)
 _LOCK_MESSAGE = "Its SQL has met a lock of another transaction."
 _MARK = "is_from_held_connection"
 _MAX_WRAPPERS = 5  # around the error of a driver
@@ -113,7 +118,7 @@ class HeldConnection:
             driver = self._lender.check_out()
             try:
                 prepare(driver)
-            except BaseException as error:
+            except BaseException as error:  # A stop must not leak the connection either.
                 # After a restart of the database, the whole pool is dead. No command pays for that.
                 was_dead = isinstance(error, Exception) and getattr(driver, "closed", False)
                 self._lender.give_back(is_spoilt=True)
@@ -304,6 +309,8 @@ class HeldConnection:
         """
         if ending := self._why_ended():
             return ending
+        if isinstance(error, TypeError) and "must be a connection" in str(error):
+            return NotReproducible(_REAL_CURSOR_MESSAGE)
         if of_driver := _marked_cause_of(error):
             is_lock = errors.code_of_database(of_driver).startswith(_LOCK_CODES)
             return CommandLocked(_LOCK_MESSAGE) if is_lock else _explain_refusal(of_driver)

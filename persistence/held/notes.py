@@ -6,9 +6,10 @@ before each hook only the changes are made again that the code has made up to it
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Set
+from collections.abc import Callable, Mapping, MutableMapping, MutableSequence, MutableSet, Set
 from copy import copy
 from functools import cache, partial
+from itertools import chain
 from typing import Any
 
 from sqlalchemy.orm import Session
@@ -25,12 +26,14 @@ class NoteHistory:
     Attributes:
         has_derived_note: A note may be computed from its value at an earlier commit, as a longer
             copy of a list or a counter is. Nothing tells what it would be after that commit's hook.
+            That also holds for a change inside a collection that is nested, or not plain.
     """
 
     def __init__(self) -> None:
         # By the id of a collection, which `_first` keeps alive.
         self._first: dict[int, tuple[Any, Set[str], Any]] = {}
         self._latest: dict[int, Any] = {}
+        self._unreplayed: dict[int, tuple[object, list[object]]] = {}
         self.has_derived_note = False
 
     def record(self, session: Session) -> list[Step]:
@@ -42,11 +45,30 @@ class NoteHistory:
         ):
             earlier, notes = self._advance(holder, ignored)
             steps.append(partial(change, holder, earlier, notes))
+            self._check_values(notes, earlier)
             for name, note in notes.items():
-                self.has_derived_note |= _may_derive(note, earlier.get(name))
-                if type(note) in _COLLECTION_CLASSES:
-                    steps.append(partial(_change_note, holder, name, note, *self._advance(note)))
+                if type(note) not in _COLLECTION_CLASSES:
+                    self._check_unchanged(note)
+                    continue
+                old, new = self._advance(note)
+                steps.append(partial(_change_note, holder, name, note, old, new))
+                if isinstance(note, dict):
+                    self._check_values(new, old)
+                    for value in new.values():
+                        self._check_unchanged(value)
         return steps
+
+    def _check_values(self, values: dict[Any, Any], earlier: dict[Any, Any]) -> None:
+        for name, value in values.items():
+            self.has_derived_note |= _may_derive(value, earlier.get(name))
+
+    def _check_unchanged(self, note: object) -> None:
+        """Compare a collection whose changes are not made again with its first record."""
+        if not isinstance(note, MutableMapping | MutableSequence | MutableSet):
+            return
+        items = list(chain.from_iterable(note.items()) if isinstance(note, Mapping) else note)
+        _, first = self._unreplayed.setdefault(id(note), (note, items))
+        self.has_derived_note |= list(map(id, items)) != list(map(id, first))
 
     def wind_back(self) -> None:
         """Give each collection the content of its first record."""

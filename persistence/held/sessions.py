@@ -20,9 +20,10 @@ _ROLLBACK_HOOK_MESSAGE = (
     " the commit."
 )
 _DERIVED_NOTE_MESSAGE = (
-    "Between two commits, the code changes a number or makes a longer copy of a list, in a session"
-    " with `after_commit` hooks. These are called only after the real commit, and might count"
-    " something twice. Append to one list, or take a new session after the commit."
+    "After a commit of a session with `after_commit` hooks, the code changes a note in it: a"
+    " number, a list by a longer copy, or a collection that is nested or not plain. The hooks are"
+    " called only after the real commit, and might count something twice. Append to one list, or"
+    " take a new session after the commit."
 )
 _DROPPED_WRITES_MESSAGE = (
     "The code closes or removes the handler's session with uncommitted writes, which the worker"
@@ -128,12 +129,12 @@ class Sessions:
 
     def _enclose_hooks(self) -> None:
         """Have the notes wound back before the hooks, and get their last changes afterwards."""
-        if self._history.has_derived_note:
-            self._hold.connection.end_with(NotReproducible(_DERIVED_NOTE_MESSAGE))
         self._hold.hooks.insert(0, self._history.wind_back)
         for session, postponed in self._postponed.items():
             if postponed.is_due:
                 self._hold.hooks.extend(self._history.record(session))
+        if self._history.has_derived_note:
+            self._hold.connection.end_with(NotReproducible(_DERIVED_NOTE_MESSAGE))
 
     def close(self) -> None:
         """Let no session keep a stand-in. After a failure, their objects have undone values."""

@@ -33,6 +33,7 @@ class Statement(NamedTuple):
         read_names: The words that may name a table that it reads. None if it reads no table.
         calls: The words that may name a function that it calls.
         has_effect: A rollback would undo more than its writes, such as a lock.
+        chooses_level: It sets an isolation level.
         chooses_read_only: It may make its transaction read-only.
         sets_constraints: It changes when its transaction checks constraints.
         avoids_locks: Its result depends on the row locks of others, for which it does not wait.
@@ -45,6 +46,7 @@ class Statement(NamedTuple):
     read_names: frozenset[str] | None = None
     calls: frozenset[str] = frozenset()
     has_effect: bool = False
+    chooses_level: bool = False
     chooses_read_only: bool = False
     sets_constraints: bool = False
     avoids_locks: bool = False
@@ -81,6 +83,7 @@ _INSERT_TARGET_PATTERN = re.compile(r"^\s*insert\s+into\s+[\w.]+")
 _READS_PATTERN = re.compile(r"\b(from|join)\b(?!\s*\(\s*values\b)|\b(update|using|table)\b")
 _UNQUALIFIED_NAME_PATTERN = re.compile(r"\b\w+\b(?!\.)")
 _CALL_PATTERN = re.compile(r"(\w+)\s*\(")
+_LEVEL_PATTERN = re.compile(r"\bisolation\s+level\b|transaction_isolation\b")
 _READ_ONLY_PATTERN = re.compile(r"\bread\s+only\b|\btransaction_read_only\b")
 
 _ANY_SETTING_PATTERN = re.compile(r"^\s*(re)?set\b|[;/\n]\s*(re)?set\b|set_config", re.IGNORECASE)
@@ -128,6 +131,7 @@ def _read(text: str) -> Statement:
         return Statement(
             Kind.SETTING,
             has_effect=outlasts_restore,
+            chooses_level=_LEVEL_PATTERN.search(text) is not None,
             chooses_read_only=is_read_only,
             sets_constraints=re.match(r"\s*set\s+constraints\b", text) is not None,
         )

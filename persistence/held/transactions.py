@@ -53,6 +53,10 @@ _READ_ONLY_OTHER_MESSAGE = (
 _LATE_READ_ONLY_MESSAGE = (
     "A transaction becomes read-only after it has written. Commit the writes first."
 )
+_INHERITED_LEVEL_MESSAGE = (
+    "A transaction has chosen an isolation level, and another one has not. In one transaction, both"
+    " would have it. Choose the level in each, or for the whole engine."
+)
 _SHARED_LOCKS_MESSAGE = (
     "A session avoids locks while another may hold some. In one transaction, it would not see"
     f" those. {_TWO_SESSIONS_REMEDY}"
@@ -125,6 +129,7 @@ class CodeTransaction:
 
     settings: LocalSettings
     is_read_only: bool = False
+    has_chosen_level: bool = False
     mark: Savepoint | None = None
     last_effect: int = 0
     written_tables: set[str] = field(default_factory=set)
@@ -156,6 +161,7 @@ class Transactions:
         self._last_committed_effect = 0
         self._stale_tables: set[str] = set()  # A real commit would have emptied them.
         self._has_begun = False  # the real transaction
+        self._has_chosen_level = False  # for the real transaction
         self._is_ending = False
         self.has_committed_write = False
         self.has_changed_session = False
@@ -171,6 +177,7 @@ class Transactions:
         is_read_only = any(characteristics.get(name) for name in ("read_only", "readonly"))
         self._connection.may_be_read_only |= is_read_only
         transaction = CodeTransaction(LocalSettings(self._connection), is_read_only)
+        transaction.has_chosen_level = "isolation_level" in characteristics
         self._open.append(transaction)
         return transaction
 
@@ -221,6 +228,7 @@ class Transactions:
     def _prepare(self, transaction: CodeTransaction, statement: Statement) -> None:
         if statement.kind in (Kind.BEGIN, Kind.CONTROL):
             self._refuse(_CONTROL_MESSAGE)
+        self._check_level(transaction, statement)
         if statement.kind in (Kind.RELEASE, Kind.ROLLBACK_TO):
             self._check_end_of_savepoint(transaction, statement)
         if statement.kind in (Kind.QUERY, Kind.OPAQUE):
@@ -244,6 +252,14 @@ class Transactions:
             transaction.is_read_only = self._connection.may_be_read_only = True
         if is_opaque or statement.written_tables or statement.has_effect:
             self._count_effect(transaction)
+
+    def _check_level(self, transaction: CodeTransaction, statement: Statement) -> None:
+        """Refuse a statement that would run at the isolation level of another transaction."""
+        transaction.has_chosen_level |= statement.chooses_level
+        self._has_chosen_level |= transaction.has_chosen_level
+        may_choose_later = statement.kind is Kind.SETTING
+        if self._has_chosen_level and not (transaction.has_chosen_level or may_choose_later):
+            self._refuse(_INHERITED_LEVEL_MESSAGE)
 
     def _check_after_commits(self, query: Statement) -> None:
         """Refuse a query that relies on the code's commits being real."""
@@ -441,6 +457,7 @@ class Transactions:
         else:
             self._connection.roll_back()
             self._has_begun = False
+            self._has_chosen_level = False
         del self._savepoints[self._savepoints.index(mark) + 1 :]
         mark.position = self._effect_count
 

@@ -144,7 +144,8 @@ class Consumer:
 
     def settle(self) -> list[int]:
         """Apply all that was sent. Return the size of each batch."""
-        sizes = [len(self.step().settled) for _ in range(200) if self.parts.loop.unsettled]
+        steps = range(200 + self._count)
+        sizes = [len(self.step().settled) for _ in steps if self.parts.loop.unsettled]
         assert not self.parts.loop.unsettled
         return [size for size in sizes if size]
 

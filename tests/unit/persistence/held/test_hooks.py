@@ -1,5 +1,6 @@
 """The `after_commit` hooks of a command's sessions are called after the real commit."""
 
+from collections import Counter, deque
 from functools import partial
 
 import pytest
@@ -258,6 +259,28 @@ def test_a_note_that_builds_on_that_of_an_earlier_commit_is_refused(judge, nothi
             call.session.commit()
 
     assert "Append to one list" in judge.refusal_of(body)
+
+
+@pytest.mark.parametrize(
+    ("create", "add"),
+    [
+        (Counter, lambda due: due.update(["mail"])),
+        (deque, lambda due: due.append("mail")),
+        (dict, lambda due: due.update(mails=due.get("mails", 0) + 1)),
+        (dict, lambda due: due.setdefault("mails", []).append("mail")),
+    ],
+)
+@on("sqlite-maker")
+def test_a_note_whose_changes_cannot_be_made_again_is_refused(judge, create, add):
+    def body(call):
+        info = call.session.info
+        event.listen(call.session, "after_commit", lambda _: call.heard.append(info.pop("due", 0)))
+        for _ in range(2 if call.name == "first" else 1):
+            add(info.setdefault("due", create()))
+            call.session.commit()
+
+    assert "Append to one list" in judge.refusal_of(body)
+    assert judge.compare(body, ["second"]).statuses == ["applied"]
 
 
 @on("sqlite-maker")

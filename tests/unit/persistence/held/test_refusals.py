@@ -3,6 +3,8 @@
 from contextlib import suppress
 
 import pytest
+from psycopg2 import sql as composed
+from psycopg2.extras import execute_values
 from sqlalchemy import text
 from sqlalchemy.exc import IntegrityError
 
@@ -354,3 +356,40 @@ def test_what_is_kept_beyond_its_command_is_refused(judge, keep):
     )
     assert statuses == ["applied", "failed"]
     assert "kept beyond its command" in judge.consumer.reasons()[0]
+
+
+def level_by_option(call):
+    call.session.connection(execution_options={"isolation_level": "REPEATABLE READ"})
+
+
+def level_by_text(call):
+    call.sql("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+
+
+@pytest.mark.parametrize("choose_level", [level_by_option, level_by_text])
+@on(*DRIVERS)
+def test_no_transaction_gets_the_isolation_level_of_an_earlier_one(judge, choose_level):
+    def body(call):
+        choose_level(call)
+        call.session.execute(RAISE_BALANCE)
+        if call.name == "third":
+            call.session.rollback()
+        call.session.commit()
+        if call.name == "second":
+            choose_level(call)
+        return call.sql("SHOW transaction_isolation")
+
+    assert "for the whole engine" in judge.refusal_of(body)
+    assert judge.compare(body, ["second", "third"]).results == ["repeatable read", "read committed"]
+
+
+@on("psycopg2-scoped")
+def test_composed_sql_that_psycopg2_cannot_quote_is_refused_with_a_remedy(judge):
+    query = composed.SQL("INSERT INTO {} VALUES %s").format(composed.Identifier("app_remarks"))
+
+    def body(call):
+        cursor = call.session.connection().connection.cursor()
+        execute_values(cursor, query if call.name == "first" else cursor.mogrify(query), [("a",)])
+
+    assert "cursor.mogrify(query)" in judge.refusal_of(body)
+    assert judge.compare(body, ["second"]).statuses == ["applied"]
