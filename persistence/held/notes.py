@@ -6,7 +6,15 @@ before each hook only the changes are made again that the code has made up to it
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, MutableMapping, MutableSequence, MutableSet, Set
+from collections.abc import (
+    Callable,
+    Iterator,
+    Mapping,
+    MutableMapping,
+    MutableSequence,
+    MutableSet,
+    Set,
+)
 from copy import copy
 from functools import cache, partial
 from itertools import chain
@@ -26,7 +34,7 @@ class NoteHistory:
     Attributes:
         has_derived_note: A note may be computed from its value at an earlier commit, as a longer
             copy of a list or a counter is. Nothing tells what it would be after that commit's hook.
-            That also holds for a change inside a collection that is nested, or not plain.
+            That also holds for a change inside a collection that is not plain.
     """
 
     def __init__(self) -> None:
@@ -43,39 +51,42 @@ class NoteHistory:
             (session.info, frozenset[str]()),
             (vars(session), _standard_names()),
         ):
-            earlier, notes = self._advance(holder, ignored)
-            steps.append(partial(change, holder, earlier, notes))
-            self._check_values(notes, earlier)
-            for name, note in notes.items():
-                if type(note) not in _COLLECTION_CLASSES:
-                    self._check_unchanged(note)
-                    continue
-                old, new = self._advance(note)
-                steps.append(partial(_change_note, holder, name, note, old, new))
-                if isinstance(note, dict):
-                    self._check_values(new, old)
-                    for value in new.values():
-                        self._check_unchanged(value)
+            find_holder = partial(_itself, holder)
+            steps += self._record_changes(holder, find_holder, ignored, outer_ids=frozenset())
         return steps
 
-    def _check_values(self, values: dict[Any, Any], earlier: dict[Any, Any]) -> None:
-        for name, value in values.items():
-            self.has_derived_note |= _may_derive(value, earlier.get(name))
+    def _record_changes(
+        self, collection: Any, find: Callable[[], Any], ignored: Set[str], outer_ids: Set[int]
+    ) -> Iterator[Step]:
+        """Yield the steps for a collection, and for those in it. `find` returns it for a hook."""
+        old, new = self._advance(collection, ignored)
+        if not _is_same(_items_of(old), _items_of(new)):
+            yield lambda: change(find(), old, new)
+        if not isinstance(collection, dict):
+            return
+        outer_ids = {*outer_ids, id(collection)}
+        for name, note in new.items():
+            self.has_derived_note |= _may_derive(note, old.get(name))
+            if type(note) not in _COLLECTION_CLASSES:
+                self._check_unchanged(note)
+            elif id(note) not in outer_ids:
+                find_note = partial(_find_note, find, name, note)
+                yield from self._record_changes(note, find_note, frozenset(), outer_ids)
 
     def _check_unchanged(self, note: object) -> None:
         """Compare a collection whose changes are not made again with its first record."""
         if not isinstance(note, MutableMapping | MutableSequence | MutableSet):
             return
-        items = list(chain.from_iterable(note.items()) if isinstance(note, Mapping) else note)
+        items = _items_of(note)
         _, first = self._unreplayed.setdefault(id(note), (note, items))
-        self.has_derived_note |= list(map(id, items)) != list(map(id, first))
+        self.has_derived_note |= not _is_same(items, first)
 
     def wind_back(self) -> None:
         """Give each collection the content of its first record."""
         for collection, ignored, content in self._first.values():
             change(collection, _content_of(collection, ignored), content)
 
-    def _advance(self, collection: Any, ignored: Set[str] = frozenset()) -> tuple[Any, Any]:
+    def _advance(self, collection: Any, ignored: Set[str]) -> tuple[Any, Any]:
         """Return the content of the previous record, and the present one."""
         content = _content_of(collection, ignored)
         self._first.setdefault(id(collection), (collection, ignored, content))
@@ -98,25 +109,39 @@ def _content_of(collection: Any, ignored: Set[str]) -> Any:
 def _may_derive(note: object, earlier: object) -> bool:
     if type(note) in (int, float) and type(earlier) in (int, float):
         return earlier not in (0, note)
-    if not (isinstance(note, list | tuple) and isinstance(earlier, list | tuple)):
+    if note is earlier:
         return False
-    return 0 < len(earlier) < len(note) and _begins_with(note, earlier)
+    if isinstance(note, list | tuple) and isinstance(earlier, list | tuple):
+        return 0 < len(earlier) < len(note) and _begins_with(note, earlier)
+    if isinstance(note, Set | dict) and isinstance(earlier, Set | dict):
+        return bool(earlier) and set(earlier) < set(note)
+    return False
+
+
+def _items_of(collection: Any) -> list[object]:
+    is_mapping = isinstance(collection, Mapping)
+    return list(chain.from_iterable(collection.items()) if is_mapping else collection)
+
+
+def _is_same(items: Any, others: Any) -> bool:
+    return list(map(id, items)) == list(map(id, others))
 
 
 def _begins_with(items: Any, start: Any) -> bool:
-    return list(map(id, items[: len(start)])) == list(map(id, start))
+    return _is_same(items[: len(start)], start)
 
 
-def _change_note(holder: dict[Any, Any], name: Any, note: Any, old: Any, new: Any) -> None:
-    if type(holder.get(name)) is type(note):
-        change(holder[name], old, new)
-        return
-    # A hook has taken the collection away, so the code would have begun another.
-    successor = copy(note)
-    successor.clear()
-    change(successor, old, new)
-    if successor:
-        holder[name] = successor
+def _itself(holder: object) -> object:
+    return holder
+
+
+def _find_note(find_holder: Callable[[], dict[Any, Any]], name: Any, note: Any) -> Any:
+    holder = find_holder()
+    # If a hook has taken the collection away, the code would have begun another.
+    if type(holder.get(name)) is not type(note):
+        holder[name] = copy(note)
+        holder[name].clear()
+    return holder[name]
 
 
 def change(collection: Any, old: Any, new: Any) -> None:

@@ -17,13 +17,16 @@ class PostponedHooks:
     Attributes:
         listeners: The real ones. Adding and removing a listener passes through to them.
         is_due: A call has been postponed.
+        has_unheard_note: A note is left for a hook with `once=True` that an earlier commit uses up.
     """
 
     def __init__(self, listeners: Any, due_hooks: list[Step], history: NoteHistory) -> None:
         self.listeners = listeners
         self._due_hooks = due_hooks
         self._history = history
+        self._previous_listeners: list[Any] = []
         self.is_due = False
+        self.has_unheard_note = False
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self.listeners, name)
@@ -32,10 +35,19 @@ class PostponedHooks:
         if not self.listeners:
             return
         self.is_due = True
-        self._due_hooks += self._history.record(session)
+        changes = self._history.record(session)
+        self._due_hooks += changes
+        listeners = list(self.listeners)
+        if changes and listeners == self._previous_listeners:
+            self.has_unheard_note |= any(map(_is_called_once, listeners))
+        self._previous_listeners = listeners
         loaded = [(each, dict(vars(each))) for each in session]
         moment = _Moment(session, loaded, session.get_nested_transaction())
-        self._due_hooks += [partial(moment.call, listener) for listener in self.listeners]
+        self._due_hooks += [partial(moment.call, listener) for listener in listeners]
+
+
+def _is_called_once(listener: object) -> bool:
+    return getattr(listener, "__qualname__", "").startswith("only_once.")
 
 
 class _Moment(NamedTuple):

@@ -20,10 +20,15 @@ _ROLLBACK_HOOK_MESSAGE = (
     " the commit."
 )
 _DERIVED_NOTE_MESSAGE = (
-    "After a commit of a session with `after_commit` hooks, the code changes a note in it: a"
-    " number, a list by a longer copy, or a collection that is nested or not plain. The hooks are"
-    " called only after the real commit, and might count something twice. Append to one list, or"
-    " take a new session after the commit."
+    "After a commit or a savepoint of a session with `after_commit` hooks, the code changes a note"
+    " in it: a number, a collection by a larger copy, or one that is no plain list, set or dict."
+    " The hooks are called only after the real commit, and might count something twice."
+    " Append to one list, keep the value outside the session, or take a new session."
+)
+_UNHEARD_NOTE_MESSAGE = (
+    "A session commits twice, and has new notes for an `after_commit` hook with `once=True`. That"
+    " is called only after the real commit, so the code could not see that it is used up. Register"
+    " it without `once`."
 )
 _DROPPED_WRITES_MESSAGE = (
     "The code closes or removes the handler's session with uncommitted writes, which the worker"
@@ -135,6 +140,8 @@ class Sessions:
                 self._hold.hooks.extend(self._history.record(session))
         if self._history.has_derived_note:
             self._hold.connection.end_with(NotReproducible(_DERIVED_NOTE_MESSAGE))
+        if any(postponed.has_unheard_note for postponed in self._postponed.values()):
+            self._hold.connection.end_with(NotReproducible(_UNHEARD_NOTE_MESSAGE))
 
     def close(self) -> None:
         """Let no session keep a stand-in. After a failure, their objects have undone values."""

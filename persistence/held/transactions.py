@@ -54,9 +54,11 @@ _LATE_READ_ONLY_MESSAGE = (
     "A transaction becomes read-only after it has written. Commit the writes first."
 )
 _INHERITED_LEVEL_MESSAGE = (
-    "A transaction has chosen an isolation level, and another one has not. In one transaction, both"
-    " would have it. Choose the level in each, or for the whole engine."
+    "A transaction has chosen an isolation level, and a later one would get it too, also if it only"
+    " loads an expired object. Choose the level in the same way for each. Or choose it only for the"
+    " whole engine, by `create_engine` or in Django's `OPTIONS`."
 )
+_LEVEL_OF_TEXT = "text"  # PostgreSQL itself refuses a second text that names another level.
 _SHARED_LOCKS_MESSAGE = (
     "A session avoids locks while another may hold some. In one transaction, it would not see"
     f" those. {_TWO_SESSIONS_REMEDY}"
@@ -129,7 +131,7 @@ class CodeTransaction:
 
     settings: LocalSettings
     is_read_only: bool = False
-    has_chosen_level: bool = False
+    chosen_level: object = None
     mark: Savepoint | None = None
     last_effect: int = 0
     written_tables: set[str] = field(default_factory=set)
@@ -161,7 +163,7 @@ class Transactions:
         self._last_committed_effect = 0
         self._stale_tables: set[str] = set()  # A real commit would have emptied them.
         self._has_begun = False  # the real transaction
-        self._has_chosen_level = False  # for the real transaction
+        self._chosen_level: object = None  # for the real transaction
         self._is_ending = False
         self.has_committed_write = False
         self.has_changed_session = False
@@ -177,7 +179,7 @@ class Transactions:
         is_read_only = any(characteristics.get(name) for name in ("read_only", "readonly"))
         self._connection.may_be_read_only |= is_read_only
         transaction = CodeTransaction(LocalSettings(self._connection), is_read_only)
-        transaction.has_chosen_level = "isolation_level" in characteristics
+        transaction.chosen_level = characteristics.get("isolation_level")
         self._open.append(transaction)
         return transaction
 
@@ -255,10 +257,12 @@ class Transactions:
 
     def _check_level(self, transaction: CodeTransaction, statement: Statement) -> None:
         """Refuse a statement that would run at the isolation level of another transaction."""
-        transaction.has_chosen_level |= statement.chooses_level
-        self._has_chosen_level |= transaction.has_chosen_level
+        if statement.chooses_level:
+            transaction.chosen_level = _LEVEL_OF_TEXT
+        if self._chosen_level is None:
+            self._chosen_level = transaction.chosen_level
         may_choose_later = statement.kind is Kind.SETTING
-        if self._has_chosen_level and not (transaction.has_chosen_level or may_choose_later):
+        if transaction.chosen_level != self._chosen_level and not may_choose_later:
             self._refuse(_INHERITED_LEVEL_MESSAGE)
 
     def _check_after_commits(self, query: Statement) -> None:
@@ -457,7 +461,7 @@ class Transactions:
         else:
             self._connection.roll_back()
             self._has_begun = False
-            self._has_chosen_level = False
+            self._chosen_level = None
         del self._savepoints[self._savepoints.index(mark) + 1 :]
         mark.position = self._effect_count
 

@@ -1,6 +1,6 @@
 """The `after_commit` hooks of a command's sessions are called after the real commit."""
 
-from collections import Counter, deque
+from collections import Counter, defaultdict, deque
 from functools import partial
 
 import pytest
@@ -267,7 +267,7 @@ def test_a_note_that_builds_on_that_of_an_earlier_commit_is_refused(judge, nothi
         (Counter, lambda due: due.update(["mail"])),
         (deque, lambda due: due.append("mail")),
         (dict, lambda due: due.update(mails=due.get("mails", 0) + 1)),
-        (dict, lambda due: due.setdefault("mails", []).append("mail")),
+        (dict, lambda due: due.update(ids={*due.get("ids", ()), len(due)})),
     ],
 )
 @on("sqlite-maker")
@@ -308,3 +308,37 @@ def test_the_code_shares_its_session_with_a_scoped_session(judge):
     assert judge.consumer.balances() == [13, 10]
     assert len(set(sessions)) == 3
     assert not scoped.registry.has()
+
+
+@pytest.mark.parametrize("take", [dict.pop, dict.get])
+@on("sqlite-maker")
+def test_a_hook_finds_nested_notes_as_of_its_commit(judge, take):
+    def report(call, session):
+        by_kind = take(session.info, "due", {})
+        call.heard.append({kind: list(names) for kind, names in by_kind.items()})
+        by_kind.clear()
+
+    def body(call):
+        event.listen(call.session, "after_commit", partial(report, call))
+        for number, kind in enumerate(["mail", "mail", "letter"]):
+            call.session.info.setdefault("due", defaultdict(list))[kind].append(number)
+            call.session.commit()
+
+    heard = judge.compare(body, ["first"]).heard
+    assert heard[:3] == [{"mail": [0]}, {"mail": [1]}, {"letter": [2]}]
+
+
+@on("sqlite-maker")
+def test_notes_for_a_hook_that_is_used_up_are_refused(judge):
+    def body(call):
+        def report(session):
+            call.heard.extend(session.info.pop("jobs"))
+
+        for number in range(2 if call.name == "first" else 1):
+            if "jobs" not in call.session.info:
+                event.listen(call.session, "after_commit", report, once=True)
+            call.session.info.setdefault("jobs", []).append(number)
+            call.session.commit()
+
+    assert "without `once`" in judge.refusal_of(body)
+    assert judge.compare(body, ["second"]).heard == [0]

@@ -379,7 +379,7 @@ def test_no_transaction_gets_the_isolation_level_of_an_earlier_one(judge, choose
             choose_level(call)
         return call.sql("SHOW transaction_isolation")
 
-    assert "for the whole engine" in judge.refusal_of(body)
+    assert "in the same way for each" in judge.refusal_of(body)
     assert judge.compare(body, ["second", "third"]).results == ["repeatable read", "read committed"]
 
 
