@@ -108,7 +108,7 @@ def create_repository(
         aggregate_class,
         name,
         segment.follow_ups,
-        batch.shared_time,
+        batch.command_time,
         batch.command_context,
         segment.publications,
     )

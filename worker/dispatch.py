@@ -14,10 +14,11 @@ from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import ORMRepository
 from persistence.batches.batch import Batch
 from persistence.columns.copies import unshared
-from persistence.engine.errors import LockTimeout, SegmentRefused, translate_errors_of_our_database
+from persistence.engine.errors import LockTimeout, translate_errors_of_our_database
 from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate
 from worker.definition.entry import AggregateKindAndId, Entry
+from worker.handler_state import HandlerState
 from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 
@@ -40,6 +41,8 @@ class Dispatcher:
     use, because a factory may be slow. But a factory that has used the session is called for every
     segment, since it may add hooks. So are all from the first that has cached something by the
     unit of work, since they may work together through that.
+
+    A handler that a command has changed is created anew, together with its dependencies.
     """
 
     def __init__(
@@ -63,7 +66,7 @@ class Dispatcher:
         self._eager_handlers: list[Entry] = []
         self._eager_listeners: list[ListenerFactory] = []
         self._enter_segment()
-        with translate_errors_of_our_database():
+        with self._calling_factories():
             self._call_all_factories()
 
     @classmethod
@@ -77,6 +80,7 @@ class Dispatcher:
         self._unit = UnitOfWork(self._batch)
         self._repositories: dict[str, ORMRepository[Any]] = {}
         self._handlers: dict[str, Handler] = {}
+        self._states: dict[str, HandlerState] = {}  # of the handlers that are prepared
         saved_events = self._batch.segment.saved_events
         self._listeners = _Listeners(self._aggregates, self._unit, saved_events)
 
@@ -100,25 +104,42 @@ class Dispatcher:
                 if may_affect_others(request_count):
                     self._eager_listeners.append(factory)
 
+    @contextmanager
+    def _calling_factories(self) -> Iterator[None]:
+        with translate_errors_of_our_database(), self._batch.segment.calling_factories():
+            yield
+
     def begin_segment(self) -> None:
-        """Go on with the batch's new segment. May raise `SegmentRefused`."""
+        """Go on with the batch's new segment."""
         self._enter_segment()
-        with _calling_factories_again():
+        if not (self._eager_handlers or self._eager_listeners):
+            return
+        with self._calling_factories():
             for entry in self._eager_handlers:
                 self.handler_of(entry)
             for factory in self._eager_listeners:
                 self._listeners.created_by(factory)
 
     def prepare(self, command: Command | None) -> None:
-        """Create what a command needs, before it begins. May raise `SegmentRefused`."""
+        """Create what a command of a batch with several needs, before it begins."""
         aggregate = self._aggregate_by_command.get(type(command)) if command else None
-        if aggregate is None or aggregate.name not in self._aggregates:
+        if aggregate is None or aggregate.name in self._states:
             return
-        if aggregate.name not in self._handlers:
-            with _calling_factories_again():
-                self.handler_of(aggregate)
-        if aggregate.listeners:
+        if aggregate.name not in self._aggregates:  # It is an application service.
+            return
+        with self._calling_factories():
+            handler = self.handler_of(aggregate)
             self._listeners.of_aggregate(aggregate.name)
+        self._states[aggregate.name] = HandlerState(handler)
+
+    def end_command(self, command: Command | None) -> bool:
+        """Drop a prepared handler if it has changed. Tell whether that needs a new segment."""
+        aggregate = self._aggregate_by_command[type(command)]  # type: ignore[index]  # It has run.
+        if not self._states[aggregate.name].has_changed():
+            return False
+        del self._states[aggregate.name], self._handlers[aggregate.name]
+        # A second call in this one might add its hooks twice, or get cached dependencies.
+        return aggregate in self._eager_handlers
 
     def aggregates_of(self, command: Command | None) -> Iterable[AggregateKindAndId]:
         """Return the kind and id of each aggregate that a command names."""
@@ -242,8 +263,7 @@ class _Listeners:
     def of_aggregate(self, name: str) -> list[Listener]:
         if name not in self._by_aggregate:
             factories = self._aggregates[name].listeners if name in self._aggregates else ()
-            with _calling_factories_again():
-                self._by_aggregate[name] = list(map(self.created_by, factories))
+            self._by_aggregate[name] = list(map(self.created_by, factories))
         return self._by_aggregate[name]
 
     def begin_command(self, aggregate_name: str) -> None:
@@ -274,18 +294,6 @@ class _Listeners:
                 if listener not in listeners:
                     listeners.append(listener)
         return listeners
-
-
-@contextmanager
-def _calling_factories_again() -> Iterator[None]:
-    """Blame an error on the second call in one transaction, since the first one has worked."""
-    try:
-        yield
-    except Exception as error:
-        raise SegmentRefused(
-            f"A factory has raised {type(error).__name__} at its second call in a transaction. Make"
-            " it repeatable, as by IF NOT EXISTS."
-        ) from None
 
 
 def _create_listener(factory: ListenerFactory, unit_of_work: UnitOfWork) -> Listener:

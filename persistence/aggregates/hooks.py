@@ -25,6 +25,7 @@ _INSTANCE_EVENTS = ["load", "refresh", "refresh_flush", "expire"]
 # Our own hooks, and those of SQLAlchemy for composites and mutable types.
 _KNOWN_MODULES = (
     "persistence.aggregates.",
+    "persistence.batches.",
     "persistence.held.",
     "sqlalchemy.ext.mutable",
     "sqlalchemy.orm.descriptor_props",

@@ -21,10 +21,11 @@ from persistence.engine import control_statements
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.commit_guard import CommitGuard
 from persistence.engine.database import Transaction
-from persistence.engine.errors import StatementRefused
+from persistence.engine.errors import StatementRefused, blame_project
 from persistence.engine.refused_values import mark_refusing_column
 from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
+from persistence.held.statements import may_change_session
 
 HeldLocks = set[tuple[type, AggregateId]]
 
@@ -38,7 +39,7 @@ class SessionUse:
         rows: Its rows of `UnitOfWork.insert`, written or not.
         added: The new ORM objects that it has added.
         writes: Whether it has changed rows, in any of these ways.
-        has_unknown_sql: It has run text or an unknown function.
+        has_savepoint: It has used a savepoint.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
         is_flushed_early: Its SQL has needed a flush, which has written unfinished changes.
@@ -48,7 +49,7 @@ class SessionUse:
     rows: list[NewRow] = field(default_factory=list)
     added: list[InstanceState[Any]] = field(default_factory=list)
     writes: OwnWrites = field(default_factory=OwnWrites)
-    has_unknown_sql: bool = False
+    has_savepoint: bool = False
     has_failed: bool = False
     uses_objects: bool = False
     is_flushed_early: bool = False
@@ -73,7 +74,9 @@ class UnitOfWorkSession(Session):
         identity_maps: A live view of its identity maps.
         aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
         held_locks: The DTO classes and ids of the aggregates that were locked before the batch's
-            first command. The session empties this set when it lends its connection.
+            first command.
+        runs_project: Tells whether a command or a factory is running. The batch's own statements
+            pass the session, too.
 
     Attributes:
         shared_transaction: The transaction of the batch.
@@ -81,6 +84,7 @@ class UnitOfWorkSession(Session):
         delayed: The project's rows and objects that are not written yet.
         use: What the running command has done with the session.
         has_lent_connection: The project has got the connection, and may use its driver unseen.
+        has_run_text: The project has run SQL text, or an unknown function.
     """
 
     def __init__(
@@ -89,6 +93,7 @@ class UnitOfWorkSession(Session):
         identity_maps: Collection[IdentityMap[Any]],
         aggregate_classes: Collection[type],
         held_locks: HeldLocks,
+        runs_project: Callable[[], bool],
     ) -> None:
         super().__init__(
             autoflush=False, expire_on_commit=False, join_transaction_mode="rollback_only"
@@ -97,12 +102,14 @@ class UnitOfWorkSession(Session):
         self.guard = CommitGuard(transaction, lambda: self._flushing)
         self.aggregate_classes = aggregate_classes
         self._held_locks = held_locks
+        self._runs_project = runs_project
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
         self._cursor_of_sqlalchemy: object = None  # while it executes a statement
         self._has_run_write = False
         self.use = SessionUse()
         self.has_lent_connection = False
+        self.has_run_text = False
         self._refuse_use: Callable[[], None] | None = None
 
     expire = _discarding(Session.expire)
@@ -174,7 +181,6 @@ class UnitOfWorkSession(Session):
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
-        self._held_locks.clear()
         self.delayed.write_rows()
         connection = super().connection(*arguments, **options)
         if not self.has_lent_connection:
@@ -206,6 +212,7 @@ class UnitOfWorkSession(Session):
             execute()
         else:
             self.guard.check_sql(sql)
+            self._note_text(sql, None)
             self._run_text(sql, execute, cursor)
             self.use.writes.note_statement_of_driver(sql, cursor.rowcount)
 
@@ -296,6 +303,8 @@ class UnitOfWorkSession(Session):
             return
         if self.delayed.is_writing:
             self.require_active()
+        if self._flushing and not savepoint and _is_text_of_hook(context):
+            self._note_text(sql, context.parameters[0])
         if self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
@@ -325,7 +334,7 @@ class UnitOfWorkSession(Session):
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
         statement = describe(context.compiled)
         if statement is None or context.compiled.schema_translate_map:
-            self.use.has_unknown_sql = True
+            self._note_unknown_statement(context)
         else:
             self.use.statements.add(statement)
         if statement is None or statement.target:
@@ -340,9 +349,28 @@ class UnitOfWorkSession(Session):
             self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)
         try:
             execute()
-        except BaseException:  # The handler may catch it, and the proof must know.
+        except BaseException as error:  # The handler may catch it, and the proof must know.
             self.use.has_failed = True
+            if self._runs_project():
+                blame_project(error)
             raise
+
+    def _note_unknown_statement(self, context: Any) -> None:
+        sql = context.statement
+        if control_statements.SAVEPOINT_PATTERN.fullmatch(sql):
+            self.use.has_savepoint = True
+        elif self._runs_project():
+            self._note_text(sql, context.parameters[0])
+
+    def _note_text(self, sql: str, parameters: object) -> None:
+        self.has_run_text = True
+        if self.shared_transaction.is_postgresql and may_change_session(sql, parameters):
+            self.shared_transaction.discard_connection_at_end()
+
+
+def _is_text_of_hook(context: Any) -> bool:
+    """Tell whether a statement during a flush is unknown, and not one of the ORM's writes."""
+    return not context.is_crud and describe(context.compiled) is None
 
 
 def _check_flushed_row_count(context: Any) -> None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Self
 from uuid import UUID
@@ -12,7 +12,10 @@ from sqlalchemy.exc import NotSupportedError
 from sqlalchemy.orm import Session
 
 from domain.context import CommandContext
+from persistence.batches.other_connections import OtherConnections
+from persistence.batches.proof import doubts
 from persistence.batches.proof.catalogue import Catalogue
+from persistence.batches.proof.doubts import Doubt
 from persistence.batches.segment import Segment
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
@@ -26,6 +29,8 @@ from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.tasks.claims import TaskRows
 from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
+
+_TICK = timedelta(microseconds=1)
 
 
 class NoRunningCommand(AttributeError):
@@ -48,6 +53,7 @@ class Batch(AbstractContextManager["Batch"]):
 
     Attributes:
         segment: The current segment. All earlier ones are written.
+        other_connections: What the project does beside the transaction.
         session_request_count: How often a project has asked for the session.
         is_unit_a_key: Whether a project has used a unit of work as the key of a cache.
     """
@@ -65,6 +71,9 @@ class Batch(AbstractContextManager["Batch"]):
         self.transaction = transaction or Transaction(database)
         self.segment = Segment(self.transaction, component, alive)
         self._time: datetime | None = None
+        self._command_time: datetime | None = None  # the latest that was handed out
+        self._has_command_time = False  # for the running command
+        self.other_connections = OtherConnections(self.transaction)
         self._is_written = False
         self.session_request_count = 0
         self.is_unit_a_key = False
@@ -135,8 +144,22 @@ class Batch(AbstractContextManager["Batch"]):
         return self._time
 
     def shared_time(self) -> datetime:
-        """Return the time from which the delays of follow-ups count: a handler's `now`."""
+        """Return the time by which the batch has decided about its commands."""
         return self._time or self.now()
+
+    def advance_time(self) -> None:
+        """Let the next command have a time of its own."""
+        self._has_command_time = False
+
+    def command_time(self) -> datetime:
+        """Return a handler's `now`, which is later than that of the command before it."""
+        earlier = self._command_time
+        if earlier and self._has_command_time:
+            return earlier
+        now = self.now()
+        self._command_time = max(now, earlier + _TICK) if earlier else now
+        self._has_command_time = True
+        return self._command_time
 
     def command_context(self) -> CommandContext:
         """Return the context of the running command, or raise `NoRunningCommand`."""
@@ -161,9 +184,21 @@ class Batch(AbstractContextManager["Batch"]):
         self._catalogue = catalogue
         self.segment.require_proofs(catalogue)
 
+    def find_reason_to_commit_alone(self) -> Doubt | None:
+        """Return what the project has done that shows without a proof."""
+        if self.other_connections.are_used:
+            return doubts.OTHER_CONNECTION
+        return self.segment.find_reason_to_commit_alone()
+
+    def require_shared_transaction(self) -> None:
+        """Raise `SmallerBatchRequired` if there is such a reason."""
+        if doubt := self.find_reason_to_commit_alone():
+            raise errors.SmallerBatchRequired(doubt.reason)
+
     def begin_next_segment(self) -> None:
         """Write the current segment, and replace it by one that has nothing in memory."""
         self.segment.write()
+        self.require_shared_transaction()  # The write has called the project's hooks.
         self.segment.check_versions()
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
@@ -173,7 +208,7 @@ class Batch(AbstractContextManager["Batch"]):
 
     def _refuse_earlier_segment(self) -> None:
         self._has_used_earlier_segment = True
-        raise errors.SegmentRefused("A session or a repository was kept beyond its segment.")
+        raise errors.SegmentRefused("a session or a repository was kept beyond its segment")
 
     def write(self) -> None:
         """Write the last segment, and all that was recorded about the commands."""

@@ -1,7 +1,7 @@
 """A segment: neighbouring commands of a batch that share a session and the loaded aggregates."""
 
 from bisect import insort
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, copy_context
 from enum import Enum, auto
@@ -29,9 +29,10 @@ from persistence.aggregates.orm_session import HeldLocks, UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.repository import AddedPublication
 from persistence.aggregates.stray_attributes import watch_dto_and_parts
+from persistence.batches.proof import doubts
 from persistence.batches.proof.catalogue import Catalogue
-from persistence.batches.proof.doubts import Doubt
-from persistence.batches.proof.proof import Proof
+from persistence.batches.proof.doubts import Doubt, Verdict
+from persistence.batches.proof.proof import FactoryReads, Proof
 from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
@@ -45,9 +46,7 @@ _CHANGED_IN_ORM = (
     "A command that failed or changed nothing has used a changed aggregate of the kind {}, which"
     " the ORM writes. Change it only after the last check, and name it in `keys` or `others`."
 )
-_KEPT_OBJECT_MESSAGE = (
-    "An ORM object was kept beyond its segment. Cache it by the unit of work, or in `session.info`."
-)
+_KEPT_OBJECT_MESSAGE = "an ORM object was kept beyond its segment"
 
 
 class Savepoints(Enum):
@@ -55,7 +54,7 @@ class Savepoints(Enum):
 
     NONE = auto()  # A failed one is undone in memory.
     LIGHT = auto()  # Each runs in a savepoint, but plain aggregates are still updated together.
-    FULL = auto()  # Each is also written whole inside its savepoint.
+    FULL = auto()  # The only command of a batch is also written whole inside its savepoint.
 
 
 class Segment:
@@ -69,7 +68,6 @@ class Segment:
 
     Attributes:
         command_count: How many commands have begun in it.
-        doubt: Why its latest command is not proven to be harmless. No other may follow that one.
         needed_savepoints: Whether a command's savepoint has done what memory could not have.
         saved_events: The events of the current command.
         follow_ups: Its follow-ups.
@@ -100,10 +98,14 @@ class Segment:
         self._session: UnitOfWorkSession | None = None
         self._proof: Proof | None = None
         self._has_expired_objects = False  # by a rollback. The ORM would load each by itself.
+        self._factory_reads = FactoryReads()
+        self._has_writing_factory = False
+        self._runs_project = False  # a command or a factory
         self.command_count = 0
         self.needed_savepoints = False
         # The rest is about the current command.
-        self.doubt: Doubt | None = None
+        self._doubts: Sequence[Doubt] | None = None
+        self._is_unproven = False  # No other command may follow it.
         self.saved_events: list[SavedEvent] = []
         self.follow_ups: list[FollowUp] = previous.follow_ups if previous else []
         self.publications: list[AddedPublication] = previous.publications if previous else []
@@ -114,14 +116,14 @@ class Segment:
         self._is_discarded = False
 
     def require_proofs(self, catalogue: Catalogue) -> None:
-        self._proof = Proof(catalogue, self._transaction)
+        self._proof = Proof(catalogue, self._transaction, self._factory_reads)
 
     def note_locks(self) -> None:
         """Let later segments load the ORM's aggregates without locking them again.
 
         Call this before the first command, so that no rollback to a savepoint releases the locks.
         """
-        if self._session is None or self._session.has_lent_connection:
+        if self._session is None:
             return
         for identity_map in self._identity_maps:
             dto_class = identity_map.dto_class
@@ -133,7 +135,11 @@ class Segment:
     def session(self) -> UnitOfWorkSession:
         if self._session is None:
             self._session = UnitOfWorkSession(
-                self._transaction, self._identity_maps, self._orm_classes, self._held_locks
+                self._transaction,
+                self._identity_maps,
+                self._orm_classes,
+                self._held_locks,
+                lambda: self._runs_project,
             )
         return self._session
 
@@ -178,27 +184,72 @@ class Segment:
 
     @property
     def has_stale(self) -> bool:
-        return self._has_expired_objects or bool(self._proof and self._proof.stale)
+        proof = self._proof
+        return self._has_expired_objects or bool(proof and (proof.stale or proof.has_stale_factory))
 
     def is_stale_for(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
-        """Tell whether a command for these kinds and ids would get other values from a load."""
-        if self._has_expired_objects:
+        """Tell whether a command for these kinds and ids would get other values in a new segment."""
+        proof = self._proof
+        if self._has_expired_objects or (proof and proof.has_stale_factory):
             return True
-        return self._proof is not None and not self._proof.stale.isdisjoint(aggregates)
+        return proof is not None and not proof.stale.isdisjoint(aggregates)
+
+    def find_reason_to_commit_alone(self) -> Doubt | None:
+        """Return what the project has done here that may last for the transaction."""
+        if self._has_writing_factory:
+            return doubts.FACTORY
+        if self._session is None:
+            return None
+        if self._session.has_lent_connection:
+            return doubts.CONNECTION
+        return doubts.UNKNOWN_SQL if self._session.has_run_text else None
+
+    def take_doubts(self) -> Sequence[Doubt] | None:
+        """Return what the proof has found. None if no command has ended since the last call."""
+        found = self._doubts
+        self._doubts = None
+        return found
 
     def was_alone(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
-        """Tell whether the command with the `doubt` has found only its own aggregates in memory.
+        """Tell whether the latest command has found only its own aggregates in memory.
 
         Alone, it would have loaded any other at its first use, and so after its SQL.
         """
         return self.command_count == 1 and self._preloaded.issubset(aggregates)
 
-    def has_written_rows_singly(self) -> bool:
-        """Tell whether full savepoints have parted rows that would else share a statement."""
-        if self.savepoints is not Savepoints.FULL or self._session is None:
-            return False
-        rows = self._session.use.rows
-        return len({row.table for row in rows}) < len(rows)
+    # Its factories
+
+    @contextmanager
+    def calling_factories(self) -> Iterator[None]:
+        """Enclose calls of factories before a command, and note what they read and write."""
+        self._forget_previous_command()
+        if self._session:
+            self._session.begin_command()
+        with self._running_project():
+            yield
+        self._note_factories()
+
+    @contextmanager
+    def _running_project(self) -> Iterator[None]:
+        self._runs_project = True
+        try:
+            yield
+        finally:
+            self._runs_project = False
+
+    def _note_factories(self) -> None:
+        used_maps = [each for each in self._active_maps if each.touched]
+        statements = self._session.use.statements if self._session else set()
+        self._has_writing_factory |= bool(
+            self.find_reason_to_commit_alone()
+            or self.has_saved_aggregate
+            or any(statement.target for statement in statements)
+            or (self._session and self._session.has_command_written())
+        )
+        self._factory_reads.statements |= statements
+        self._factory_reads.dto_classes |= {each.dto_class for each in used_maps}
+        if self._proof and (statements or used_maps):
+            self._proof.forget_precedents()
 
     # One command
 
@@ -225,17 +276,21 @@ class Segment:
         self.build_context = build_context
         self._variables = copy_context()
         self._is_discarded = False
+        self._forget_previous_command()
+        if self.savepoints is not Savepoints.NONE:
+            return self._run_command_in_savepoint()
+        if self._session:
+            self._session.begin_command()
+        self._runs_project = True
+        return _Command(self._end_command, self._undo_command_in_memory)
+
+    def _forget_previous_command(self) -> None:
         self.saved_events.clear()
         self.follow_ups.clear()
         self.publications.clear()
         for identity_map in self._active_maps:
             identity_map.begin_command()
         self._active_maps.clear()
-        if self.savepoints is not Savepoints.NONE:
-            return self._run_command_in_savepoint()
-        if self._session:
-            self._session.begin_command()
-        return _Command(self._end_command, self._undo_command_in_memory)
 
     def discard_command(self) -> None:
         """Have the running command undone when its block ends, since it is `unchanged()`."""
@@ -260,14 +315,16 @@ class Segment:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
         if self._proof is None:
             return
-        self.doubt = self._proof.examine(self._active_maps, self._session, self._variables)
-        for each in self._identity_maps if self.doubt else ():
+        self._doubts = self._proof.examine(self._active_maps, self._session, self._variables)
+        if self._doubts:
+            self._is_unproven = any(each.verdict is not Verdict.SEES_TIME for each in self._doubts)
+        for each in self._identity_maps if self._is_unproven else ():
             self._preloaded.update((each.aggregate_type, key) for key in each.preloaded_ids())
 
     def _keep_command(self) -> None:
         """Keep the changes of a command that has succeeded, so that no later one can alter them."""
         self._examine_command()
-        may_be_followed = self._proof is not None and self.doubt is None
+        may_be_followed = self._proof is not None and not self._is_unproven
         for identity_map in self._active_maps:
             if may_be_followed:
                 identity_map.keep_command()
@@ -279,6 +336,7 @@ class Segment:
 
     def _end_command(self) -> None:
         """Keep the changes of a command that has succeeded without a savepoint, or discard them."""
+        self._runs_project = False
         if self._is_discarded:
             self._undo_command_in_memory(_Discarded())
             return
@@ -289,6 +347,7 @@ class Segment:
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
+        self._runs_project = False
         self._refuse_load_for_earlier_object(error)
         refusal = _refusal_or_raise(error)
         if refusal and self._session:
@@ -317,7 +376,7 @@ class Segment:
             with self.session.begin_nested() as savepoint:
                 self.session.begin_command(writes_rows_singly=self.savepoints is Savepoints.FULL)
                 try:
-                    with self.session.guard.protecting_savepoint():
+                    with self.session.guard.protecting_savepoint(), self._running_project():
                         yield
                     if self._is_discarded:
                         raise _Discarded
@@ -335,7 +394,7 @@ class Segment:
         self._keep_command()
         delayed = self.session.delayed
         # Rows and objects are written after their command's aggregates, which triggers may read.
-        is_whole = self.savepoints is Savepoints.FULL or self.doubt or not delayed.is_empty
+        is_whole = self.savepoints is Savepoints.FULL or self._is_unproven or not delayed.is_empty
         with translate_write_errors(), delayed.writing_aggregates():
             for identity_map in self._identity_maps:
                 if is_whole:
@@ -434,10 +493,7 @@ class Segment:
         if self._session:
             self._session.retire(refuse_use)
             if hooks.has_own_hook(self._transaction.connection):
-                raise errors.SegmentRefused(
-                    "The connection has a hook, which its factory would add again. Register the"
-                    " hook once, for SQLAlchemy's class Engine."
-                )
+                raise errors.SegmentRefused("a hook of the connection would be added again")
         for identity_map in self._identity_maps:
             identity_map.retire(refuse_use)
         return Segment(self._transaction, self._component_name, self._alive, previous=self)

@@ -20,6 +20,7 @@ from persistence.engine import errors, sessions
 from persistence.engine.attendant import Attendant, Watch
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
+from persistence.engine.load_meter import LoadMeter
 from persistence.engine.own_schema import OwnSchema, foreign_metadata
 from persistence.engine.refused_values import mark_refusing_column
 
@@ -461,14 +462,22 @@ def _send_savepoints_as_text(dialect: Any) -> None:
 
 
 def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any) -> bool:
-    """Pass a statement to its connection's interceptor. False if it has not run."""
+    """Pass a statement to its connection's interceptor and meter. False if it has not run."""
     context = rest[-1]
     if not context:
         return False
-    interceptor = context.root_connection.get_execution_options().get("interceptor")
-    if not interceptor:
+    options = context.root_connection.get_execution_options()
+    interceptor = options.get("interceptor")
+    meter = options.get("meter")
+    if not (interceptor or meter):
         return False
-    interceptor(sql, context, partial(getattr(context.dialect, method_name), cursor, sql, *rest))
+    execute = partial(getattr(context.dialect, method_name), cursor, sql, *rest)
+    if interceptor:
+        interceptor(sql, context, execute)
+    else:
+        execute()
+    if meter:
+        meter.measure(cursor)
     return True
 
 
@@ -488,6 +497,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         self._root: sa.RootTransaction | None = None
         self._guards: ExitStack | None = None
         self._watch: Watch | None = None
+        self._keeps_connection = True
 
     def __exit__(self, *error: object) -> None:
         self.close()
@@ -506,6 +516,30 @@ class Transaction(AbstractContextManager["Transaction"]):
     def was_ended(self) -> bool:
         """Whether `commit` or `rollback` was called directly on the connection."""
         return self._root is not None and not self._root.is_active
+
+    @property
+    def has_failed_statement(self) -> bool:
+        """Whether the database answers no query until a rollback."""
+        if self.connection.invalidated:
+            return True
+        is_in_error = psycopg.pq.TransactionStatus.INERROR
+        return self.is_postgresql and self.driver.info.transaction_status == is_in_error
+
+    def runs_on(self, connection: object) -> bool:
+        return connection is not None and connection is self._connection
+
+    def discard_connection_at_end(self) -> None:
+        self._keeps_connection = False
+
+    @contextmanager
+    def measuring(self, meter: LoadMeter) -> Iterator[None]:
+        """Show a meter the results of a block's statements."""
+        connection = self.connection
+        connection.execution_options(meter=meter)
+        try:
+            yield
+        finally:
+            connection.execution_options(meter=None)
 
     def intercept_statements(self, run: Callable[[str, Any, Callable[[], None]], None]) -> None:
         """Have `run` called with the SQL, the context and the execution of each further statement.
@@ -615,6 +649,8 @@ class Transaction(AbstractContextManager["Transaction"]):
         if connection is None:
             return
         try:
+            if not self._keeps_connection:
+                connection.invalidate()
             connection.close()
         except BaseException:  # also a stop signal: the connection must not return to the pool
             connection.invalidate()

@@ -126,8 +126,24 @@ class LightSavepointsRequired(SavepointsRequired):
     """A failed command cannot be undone in memory. The aggregates can still be written together."""
 
 
-class SegmentRefused(PersistenceError):
-    """A project's factories do not work in a second segment of a transaction. Split the batch."""
+class SmallerBatchRequired(ShortcutFailed):
+    """A command can notice that it shares its transaction. Only the first `size` may stay."""
+
+    def __init__(self, problem: str, size: int = 1) -> None:
+        super().__init__(problem)
+        self.size = size
+
+
+class OtherConnectionUsed(SmallerBatchRequired):
+    """A statement on another connection was stopped, because the batch might be repeated."""
+
+
+class TooMuchLoaded(ShortcutFailed):
+    """The aggregates of a batch would take too much memory."""
+
+
+class SegmentRefused(ShortcutFailed):
+    """A project has kept something of one segment for the next."""
 
 
 class CommandRefused(Exception):
@@ -207,6 +223,7 @@ _SQLITE_UTF8_ERROR_MESSAGE_PREFIX = (
 _PLPGSQL_RAISE_SOURCE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
 
 _TIMEOUT_SOURCE_FUNCTION = "ProcessInterrupts"
+_OF_PROJECT = "is_from_sql_of_project"
 
 _METRIC_LABEL_BY_ERROR_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "storage-unavailable",
@@ -389,7 +406,21 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
         is_invalidated = getattr(error, "connection_invalidated", False)
         is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
         return DatabaseUnavailable if is_connection_lost else StatementRefused
-    server_function = _postgresql_error_field(cause, "source_function")
+    error_class = _classify_code(code, _postgresql_error_field(cause, "source_function"))
+    is_mistake = (
+        error_class is AmbiguousDatabaseError
+        or code == "SQLITE_ERROR"  # such as a missing table
+        or not code_of_database(cause)
+    )
+    return StatementRefused if is_mistake and vars(cause).get(_OF_PROJECT) else error_class
+
+
+def blame_project(error: BaseException) -> None:
+    """Mark a driver's error as one of a project's own SQL. A mistake in that is no outage."""
+    vars(error)[_OF_PROJECT] = True
+
+
+def _classify_code(code: str, server_function: str | None) -> type[PersistenceError]:
     if server_function in _ERROR_CLASS_BY_POSTGRES_FUNCTION:
         return _ERROR_CLASS_BY_POSTGRES_FUNCTION[server_function]
     longest_prefix = max(filter(code.startswith, _ERROR_CLASS_BY_CODE_PREFIX), key=len, default="")

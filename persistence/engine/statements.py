@@ -14,13 +14,23 @@ from weakref import WeakKeyDictionary
 import sqlalchemy as sa
 from sqlalchemy.engine import Compiled
 from sqlalchemy.sql import visitors
+from sqlalchemy.sql.functions import Function
 
 from persistence.engine.row_encoding import MAX_CACHED_STATEMENTS
 
-# Built-in functions that change nothing, and see only their arguments.
+# Built-in functions that change nothing, and see only their arguments or a clock.
 _FUNCTIONS = """
-    abs array_agg avg bool_and bool_or cast coalesce count date_trunc extract greatest least length
-    lower max min now nullif rank round row_number sum trim upper
+    abs array_agg array_append array_cat array_length array_position array_remove array_to_string
+    avg bool_and bool_or btrim cardinality cast ceil ceiling char_length clock_timestamp coalesce
+    concat concat_ws count date date_part date_trunc dense_rank extract first_value floor greatest
+    group_concat ifnull initcap json_agg json_array_length json_build_array json_build_object
+    json_extract json_quote json_set jsonb_agg jsonb_array_length jsonb_build_array
+    jsonb_build_object jsonb_extract_path_text jsonb_insert jsonb_object_agg jsonb_set
+    jsonb_strip_nulls jsonb_typeof lag last_value lead least left length lower lpad ltrim
+    make_interval max md5 min mod now nullif plainto_tsquery position power rank regexp_replace
+    replace right round row_number rpad rtrim setweight sign split_part sqrt starts_with
+    statement_timestamp strftime string_agg strpos substr substring sum timezone to_char to_jsonb
+    to_tsvector transaction_timestamp trim trunc upper
 """
 # The other words after which a parenthesis may open.
 _KEYWORDS = """
@@ -44,6 +54,11 @@ _PARAMETER_PATTERN = re.compile(r"%\([^)]*\)s|__\[POSTCOMPILE_\w+")
 _OPERATOR_PATTERN = re.compile(r"[-+*/<>=~!@#%^&|`?]+")
 _WORD_BEFORE_PARENTHESIS_PATTERN = re.compile(r'([\w."]+)\s*\(')
 _FURTHER_WRITE_PATTERN = re.compile(r";|\bINTO\b|\(\s*(?:UPDATE|DELETE)\b")
+_INSERTED_PATTERN = re.compile(rf"INSERT INTO {_PATH} \(([^)]*)\)")
+# `statement_timestamp()` is one time for all rows that are written together.
+_TIME_PATTERN = re.compile(
+    r"(?i)\b(?:(?:now|(?:transaction|statement)_timestamp)\(|(?:current_|local)time(?:stamp)?\b)"
+)
 _WORD_PATTERN = re.compile(r"\w+")
 
 Name = tuple[str | None, str]  # the schema, if SQL names one, and a table or function in it
@@ -68,6 +83,8 @@ class Statement(NamedTuple):
         classes: The classes whose objects a query returns.
         set_names: All that may be the name of a column that it sets, in lower case. Only an UPDATE
             that does no more than that has them.
+        inserted: The columns that an INSERT names, in lower case.
+        sees_time: Whether it reads the time of the transaction, other than for an `onupdate`.
     """
 
     names: frozenset[Name]
@@ -75,6 +92,8 @@ class Statement(NamedTuple):
     operations: int = 0
     classes: frozenset[type] = frozenset()
     set_names: frozenset[str] | None = None
+    inserted: frozenset[str] = frozenset()
+    sees_time: bool = False
 
 
 _statements: WeakKeyDictionary[Compiled, Statement | None] = WeakKeyDictionary()
@@ -104,6 +123,24 @@ def names_table(sql: str, table: sa.Table) -> bool:
 def is_expression(value: object) -> bool:
     """Tell whether a value is SQL that the database evaluates, such as `func.now()`."""
     return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")
+
+
+def is_known_function(name: str) -> bool:
+    """Tell whether a word before a parenthesis is a harmless function, or a keyword."""
+    return name.upper() in _WORDS_OF_READS
+
+
+@lru_cache(MAX_CACHED_STATEMENTS)
+def timed_columns(table: sa.Table) -> frozenset[str]:
+    """Return the columns that SQLAlchemy fills with the time of the transaction, in lower case."""
+    defaults = {each.name.lower(): getattr(each.default, "arg", None) for each in table.columns}
+    expressions = {name: each for name, each in defaults.items() if is_expression(each)}
+    return frozenset(name for name, each in expressions.items() if _has_time(each))
+
+
+def _has_time(expression: Any) -> bool:
+    functions = [each for each in visitors.iterate(expression) if isinstance(each, Function)]
+    return any(_TIME_PATTERN.match(f"{each.name}(") for each in functions)
 
 
 def may_query(expression: sa.ClauseElement) -> bool:
@@ -151,14 +188,22 @@ def _describe(compiled: Compiled) -> Statement | None:
     if any(map(_is_text, parts)) or not called <= known or _FURTHER_WRITE_PATTERN.search(sql):
         return None
     columns = {each.name for each in parts if isinstance(each, sa.ColumnClause | sa.Label)}
+    sees_time = _TIME_PATTERN.search(sql) is not None
     if is_read:
         results = statement.column_descriptions if isinstance(statement, sa.Select) else []
         classes = frozenset(each["type"] for each in results if isinstance(each["type"], type))
-        return Statement(frozenset(_find_names(sql, columns)), classes=classes)
+        return Statement(frozenset(_find_names(sql, columns)), classes=classes, sees_time=sees_time)
     columns.update(each.name for each in statement.table.columns)
     target = name_of(statement.table, compiled.dialect)
-    names = frozenset([target, *_find_names(sql, columns)])
-    return Statement(names, target, _operations(statement, sql), set_names=_find_set_names(sql))
+    inserted = _INSERTED_PATTERN.match(compiled.string)
+    return Statement(
+        frozenset([target, *_find_names(sql, columns)]),
+        target,
+        _operations(statement, sql),
+        set_names=_find_set_names(sql),
+        inserted=_words(inserted[1] if inserted else ""),
+        sees_time=_has_time(statement) if statement.is_update else sees_time,
+    )
 
 
 def _operations(statement: sa.UpdateBase, sql: str) -> int:

@@ -3,12 +3,12 @@
 Its write would outlast a rollback, and its read would miss a commit of the code.
 """
 
-import sys
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from typing import Any
 
+from persistence.engine.django_connections import connections_of_django, wrapping_statements
 from persistence.engine.errors import NotReproducible
 from persistence.held.connection import HeldConnection
 from persistence.held.examination import may_write, read_identity
@@ -50,12 +50,10 @@ class SecondConnections:
     def watching_django(self, held_alias: str | None) -> Iterator[None]:
         """Check this thread's connections of Django during a block, if the project uses it."""
         with ExitStack() as watches:
-            for wrapper in _connections_of_django():
+            for wrapper in connections_of_django():
                 if wrapper.alias != held_alias:
                     check = partial(self._check_and_execute, wrapper, {})
-                    # `execute_wrapper` would remove the last one, which the code may add meanwhile.
-                    wrapper.execute_wrappers.insert(0, check)
-                    watches.callback(wrapper.execute_wrappers.remove, check)
+                    watches.enter_context(wrapping_statements(wrapper, check))
             yield
 
     def _check_and_execute(
@@ -64,13 +62,3 @@ class SecondConnections:
         if self.needs_held_connection(str(sql), wrapper.vendor):
             self.refuse_same_database(wrapper.connection, cache)
         return execute(sql, *rest)
-
-
-def _connections_of_django() -> Iterator[Any]:
-    if not ("django.db" in sys.modules and sys.modules["django.conf"].settings.configured):
-        return
-    connections = sys.modules["django.db"].connections
-    for alias in connections:
-        # The code cannot use an alias whose driver is missing.
-        with suppress(sys.modules["django.core.exceptions"].ImproperlyConfigured):
-            yield connections[alias]

@@ -197,12 +197,15 @@ class Batcher:
 
     def _take_new(self, policy: LockPolicy) -> MessageBatch:
         pending = self._from_queue
+        admission = self._processor.open_admission()
         if policy.locked_kinds:
             pending.extend(self._deliveries.take(pending.sizer.size))
-            return pending.next_batch(partial(self._contention.needs_locked_table, policy))
+            return pending.next_batch(
+                admission, partial(self._contention.needs_locked_table, policy)
+            )
         if not pending:
             pending.extend(self._deliveries.take(pending.sizer.size))
-        return pending.next_batch()
+        return pending.next_batch(admission)
 
     def _take_waiting(self) -> MessageBatch:
         pending = self._from_waiting
@@ -211,7 +214,8 @@ class Batcher:
             pending.clear()  # They are still in the table, and may be among the owed rows.
         if not pending:
             pending.extend(self._read_waiting(pending.sizer.size))
-        return pending.next_batch(runs_alone=self._contention.needs_own_batch)
+        admission = self._processor.open_admission()
+        return pending.next_batch(admission, runs_alone=self._contention.needs_own_batch)
 
     def _read_waiting(self, limit: int) -> MessageBatch:
         if busy_row := self._contention.choose_busy_row():

@@ -10,6 +10,7 @@ from worker.amqp.intake import Delivery, Intake
 from worker.dispatch import Heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import DecodedMessage, MessageBatch, MessageDecoder
+from worker.processing.forecasts import Admission
 from worker.processing.locks.lock_policy import LockPolicy
 from worker.runtime.activity import Activity
 
@@ -109,6 +110,7 @@ class PendingCommands:
 
     def next_batch(
         self,
+        admission: Admission | None = None,
         is_held_back: Callable[[DecodedMessage], bool] | None = None,
         runs_alone: Callable[[DecodedMessage], bool] | None = None,
     ) -> list[DecodedMessage]:
@@ -124,11 +126,12 @@ class PendingCommands:
                 break
             if batch and runs_alone and (runs_alone(batch[0]) or runs_alone(self._items[0])):
                 break
-            item = self._items.popleft()
-            if is_held_back and is_held_back(item):
-                passed_over.append(item)
+            if is_held_back and is_held_back(self._items[0]):
+                passed_over.append(self._items.popleft())
+            elif admission is None or admission.admits(self._items[0]):
+                batch.append(self._items.popleft())
             else:
-                batch.append(item)
+                break
         self.put_back(passed_over)
         return batch
 

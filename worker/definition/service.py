@@ -93,7 +93,7 @@ class ServiceHandler:
         context: CommandContext
     else:
         session = FallbackAttribute(lambda handler: _binding_of(handler).batch.session)
-        now = FallbackAttribute(lambda handler: _binding_of(handler).batch.shared_time())
+        now = FallbackAttribute(lambda handler: _binding_of(handler).batch.command_time())
         context = FallbackAttribute(lambda handler: _binding_of(handler).batch.command_context())
     _methods: ClassVar[dict[type[Command], Callable[[Any, Any], object]]] = {}
 

@@ -22,6 +22,7 @@ from worker.processing.decisions import (
     Wait,
 )
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
+from worker.processing.forecasts import Admission, Forecasts
 from worker.processing.jobs import run_jobs
 from worker.processing.locks.lock_policy import (
     SHORT_LOCK_TIMEOUT_SECONDS,
@@ -81,12 +82,16 @@ class Processor:
             component,
             self._activity,
             heartbeat,
-            Planner(),
+            Planner(Forecasts(component)),
             Catalogue(dto_classes, component.definition.harmless_triggers),
             self.locked_commands,
             self.unreported_errors,
             component.settings.batch_seconds,
         )
+
+    def open_admission(self) -> Admission | None:
+        """Begin to choose the commands of a batch. `apply` would leave any further ones."""
+        return self._shared.planner.forecasts.open_admission()
 
     # Operations
 
@@ -98,8 +103,7 @@ class Processor:
             if cut.are_of_services:
                 result = run_jobs(self._shared, mode, sort(self._shared, mode, decoded))
             else:
-                run = partial(run_transaction, self._shared, decoded, mode)
-                result = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
+                result = self._run_first_part(decoded, mode)
         return _with_rest(result, cut.rest)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
@@ -114,8 +118,7 @@ class Processor:
             wait = decisions.wait_as_suspected_poison(self._component.database.now())
             mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
-            run = partial(run_transaction, self._shared, decoded, mode)
-            return self._shared.planner.run(decoded, run)
+            return self._run_first_part(decoded, mode)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
@@ -123,7 +126,7 @@ class Processor:
         if cut_batch(self._component, [item]).are_of_services:
             return run_jobs(self._shared, mode, sort(self._shared, mode, [item]))
         # Without savepoints, the handler might have to run a second time.
-        return run_transaction(self._shared, [item], mode, Plan(Savepoints.FULL))
+        return run_transaction(self._shared, [item], mode, Plan(1, Savepoints.FULL))
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
@@ -156,6 +159,15 @@ class Processor:
         self._activity.crash_counts.lower_counts(self._component.database)
 
     # Around the transaction
+
+    def _run_first_part(self, batch: MessageBatch, mode: RunHandlers) -> BatchResult:
+        """Settle the first commands, as far as they may share a transaction."""
+
+        def run(items: MessageBatch, plan: Plan) -> BatchResult:
+            return run_transaction(self._shared, items, mode, plan)
+
+        result, rest = self._shared.planner.run(batch, run)  # repeats it if a shortcut fails
+        return _with_rest(result, rest)
 
     def _batch_span(self, batch: MessageBatch) -> AbstractContextManager[object]:
         headers = (item.message.headers for item in batch)

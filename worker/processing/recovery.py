@@ -18,7 +18,6 @@ that mode, a value that the database refuses also fails its command directly.
 | AmbiguousDatabaseError: no privilege or table   | as "then"  | Split         | Defer       |
 | StatementRefused: a value, or a constraint      | as "then"  | Split         | FailCommand |
 | StatementTimeout                                | as "then"  | Split         | FailCommand |
-| SegmentRefused: a factory's second call         | as "then"  | Split         | FailCommand |
 | DatabaseTimeout: no answer within the deadline  | as "then"  | Split         | Outage      |
 | any other: the database is unavailable          | Outage     | Outage        | Outage      |
 
@@ -163,7 +162,6 @@ _ERRORS_THAT_FAIL_COMMAND = (
     errors.ConcurrentWrite,
     errors.StatementRefused,
     errors.StatementTimeout,
-    errors.SegmentRefused,  # A batch of one command calls no factory twice.
 )
 _DATABASE_TIMEOUT_ERRORS = (errors.StatementTimeout, errors.DatabaseTimeout)
 

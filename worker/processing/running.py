@@ -109,6 +109,7 @@ class Runner:
         """Run a command, and return its outcome and details. The handler's exceptions pass."""
         command = item.command
         assert command is not None
+        self._batch.advance_time()
         if isinstance(command, BuiltinCommand):
             builtin = BuiltinHandlers(self._batch, self._component, self._recorder)
             return builtin.handle(command, item.message), NO_DETAILS
@@ -258,7 +259,7 @@ class Runner:
         publications: Sequence[EncodedPublication] = ()
         if segment.publications or answers:
             encoder = PublicationEncoder(
-                self._component, command, message.correlation_id, self._now
+                self._component, command, message.correlation_id, self._batch.command_time()
             )
             publications = encoder.encode(segment.publications, answers, events)
         follow_ups: Sequence[EncodedFollowUp] = ()
@@ -319,7 +320,8 @@ class Runner:
     ) -> list[EncodedFollowUp]:
         """Encode the follow-ups of the current command; fail it if one has a known id."""
         encoder = FollowUpEncoder(self._component)
-        follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
+        now = self._batch.command_time()
+        follow_ups = encoder.encode(returned, command, message, now, by_reaction)
         if known_ids := self._known_ids(follow_ups):
             raise InvalidFollowUp(
                 f"The inbox already has the follow-up {min(known_ids)}. This command was applied"

@@ -2,7 +2,7 @@
 
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence, Set
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property, partial
@@ -14,7 +14,10 @@ from uuid import UUID
 
 from persistence.batches.batch import Batch
 from persistence.batches.proof.catalogue import Catalogue
+from persistence.batches.proof.doubts import Verdict
 from persistence.batches.segment import Savepoints
+from persistence.engine import errors
+from persistence.engine.load_meter import LoadMeter
 from persistence.inbox.results import DEAD, DUPLICATE, RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import WaitingCommand
@@ -39,8 +42,9 @@ from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.log_lines import FailureLog, command_log_line
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recorder import Observer, Recorder
-from worker.processing.repetition import Plan, Planner, Segmenter
+from worker.processing.repetition import Plan, Planner
 from worker.processing.running import Runner
+from worker.processing.segmenting import Segmenter
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.processing.waiting import Waits
@@ -64,7 +68,7 @@ class BatchResult:
     Attributes:
         settled: The commands that need no further step now, each with its result. They have ended,
             or are stored to wait. Their messages can be acknowledged.
-        unfinished: The commands for which there was no time, or which follow too many failures.
+        unfinished: The commands that a later transaction must settle.
         skipped_rows: The waiting commands that were skipped because others have locked their rows.
         blocked_duplicates: Messages that were skipped because they ask for the outcome of a
             waiting command whose row others have locked.
@@ -204,10 +208,11 @@ def run_transaction(
     """Settle commands in one transaction of our own connection. Raises `PersistenceError`."""
     with shared.component.open_batch(shared.heartbeat) as batch:
         transaction = BatchTransaction(shared, batch, mode, plan)
-        locked = transaction.lock(items)
-        read = transaction.read(locked)
-        settled = transaction.settle(read)
-        written = transaction.write(settled)
+        with transaction.watching(items):
+            locked = transaction.lock(items)
+            read = transaction.read(locked)
+            settled = transaction.settle(read)
+            written = transaction.write(settled)
         return transaction.commit(written)
 
 
@@ -229,6 +234,41 @@ class BatchTransaction:
         self._plan = plan
         self._observer = mode.observer
         self._logs_commands = mode.observer is None and log.is_enabled_for(DEBUG)
+        self._meter = LoadMeter(has_limit=plan.size > 1)
+        self._segmenter: Segmenter | None = None
+
+    @contextmanager
+    def watching(self, items: MessageBatch) -> Iterator[None]:
+        """Enclose the steps before the commit, and look for a reason to commit alone.
+
+        Raises:
+            SmallerBatchRequired: There is one, and it is too late for that.
+        """
+        if isinstance(self._mode, RecordOnly):
+            yield
+            return
+        other_connections = self._batch.other_connections
+        may_be_repeated = len(items) > 1 or self._plan.savepoints is Savepoints.NONE
+        try:
+            with other_connections.watching(interrupts=may_be_repeated):
+                yield
+        except BaseException as error:  # The project may turn an interruption into anything.
+            if other_connections.has_interrupted or isinstance(error, errors.PersistenceError):
+                self._judge_transaction(items)
+            raise
+        self._judge_transaction(items)
+
+    def _judge_transaction(self, items: MessageBatch) -> None:
+        forecasts = self._shared.planner.forecasts
+        doubt = self._batch.find_reason_to_commit_alone()
+        if doubt is None:
+            return
+        for item in self._segmenter.active_items if self._segmenter else items:
+            forecasts.note_doubts(item, [doubt])
+        if self._batch.other_connections.has_interrupted:
+            raise errors.OtherConnectionUsed(doubt.reason) from None
+        if len(items) > 1:
+            raise errors.SmallerBatchRequired(doubt.reason) from None
 
     def lock(self, items: MessageBatch) -> Locked:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
@@ -241,8 +281,11 @@ class BatchTransaction:
                 long_wait_seconds = self._component.database.lock_wait_seconds
                 batch.transaction.limit_lock_waits(long_wait_seconds)
                 dispatcher = self._component.handlers(batch, self._shared.heartbeat)
+                if len(items) > 1:
+                    batch.require_shared_transaction()
                 batch.transaction.limit_lock_waits(policy.timeout or long_wait_seconds)
-                locked_by_others = self._lock_aggregates(dispatcher, policy, items)
+                with batch.transaction.measuring(self._meter):
+                    locked_by_others = self._lock_aggregates(dispatcher, policy, items)
             case RecordOnly(lock_timeout=timeout) as mode:
                 if timeout:
                     batch.transaction.set_lock_timeout(timeout)
@@ -276,7 +319,7 @@ class BatchTransaction:
         """Decide about each command and carry that out, as far as the batch's limits allow."""
         failure_log = FailureLog(self._component)
         settlement = self._create_settlement(read, failure_log)
-        segmenter = self._divide(read)
+        segmenter = self._segmenter = self._divide(read)
         settled = []
         with showing_commands(self._component, self._shared.activity, read.items):
             for position, item in enumerate(self._within_limits(read, failure_log)):
@@ -385,13 +428,12 @@ class BatchTransaction:
         mode = self._mode
         if not (isinstance(mode, RunHandlers) and read.locked.has_several):
             return None
-        if self._plan.savepoints is not Savepoints.FULL:
-            self._batch.require_proofs(self._shared.catalogue)
+        self._batch.require_proofs(self._shared.catalogue)
         self._batch.segment.note_locks()
         dispatcher = read.locked.dispatcher
         load = partial(self._lock_aggregates, dispatcher, mode.lock_policy)
-        planner = self._shared.planner
-        return Segmenter(self._batch, dispatcher, read.items, self._plan, planner, load)
+        forecasts = self._shared.planner.forecasts
+        return Segmenter(self._batch, dispatcher, read.items, self._plan, forecasts, load)
 
     def _within_limits(self, read: Read, failure_log: FailureLog) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
@@ -446,6 +488,15 @@ class BatchTransaction:
         is_light = self._batch.segment.savepoints is Savepoints.LIGHT
         needed_light = is_light and self._batch.needed_savepoints
         shared.planner.note_commit(len(settled), needed_savepoints=needed_light)
+        if isinstance(self._mode, RunHandlers):
+            self._teach_forecasts([item for item, _ in settled])
+
+    def _teach_forecasts(self, items: MessageBatch) -> None:
+        forecasts = self._shared.planner.forecasts
+        if self._segmenter is None and self._batch.find_reason_to_commit_alone() is None:
+            for item in items:  # Without a proof, no other verdict was examined.
+                forecasts.count_command(item, [Verdict.COMMITS_ALONE])
+        forecasts.note_commit(items, has_room_for_twice=self._meter.has_room_for_twice)
 
     def _report_commit(self, written: Settled) -> None:
         """Write the log lines that had to wait for the commit."""

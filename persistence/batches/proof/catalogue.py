@@ -8,13 +8,14 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.batches.proof import catalogue_queries, real_types
+from persistence.batches.proof import catalogue_queries, named_triggers, real_types
 from persistence.batches.proof.layouts import AggregateTable, layout_of
 from persistence.batches.proof.real_types import Difference
 from persistence.engine import errors
 from persistence.engine.database import Transaction
 from persistence.engine.statements import Name, name_of
 
+DATABASE: Name = (None, "")  # It has the first deferred trigger of any table as its code.
 _MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
 _MAX_DECLARATIONS = 10  # of one table
 
@@ -29,6 +30,7 @@ class Kind(StrEnum):
     RULE = "rule"
     POLICY = "policy"
     FUNCTION = "function"
+    SOURCE = "source"  # `label` has a BEFORE trigger's name, arguments and source, as JSON.
     # The `columns` …
     UNIQUE = "unique"
     EXCLUDED = "excluded"  # … are in an exclusion, or in a unique index with an expression.
@@ -41,6 +43,7 @@ class Kind(StrEnum):
     REQUIRED = "required"  # … are NOT NULL.
     FILLED = "filled"  # … may have a default.
     GENERATED = "generated"
+    TIMED = "timed"  # … have the time of the transaction as their default.
 
 
 class Fact(NamedTuple):
@@ -66,9 +69,8 @@ class TableFacts:
         is_partitioned: Whether its rows are in partitions.
         code: Its triggers, rules, policies and functions.
         version_triggers: Its triggers that run only if an update does not raise the version.
-        has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS`.
-        may_update_itself: Whether such a trigger can change its row only by a further update,
-            which may name any column.
+        has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS` that is trusted.
+        untrusted_triggers: The names of those that are not.
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.
@@ -88,7 +90,7 @@ class TableFacts:
     code: list[Fact] = field(default_factory=list)
     version_triggers: list[Fact] = field(default_factory=list)
     has_harmless_trigger: bool = False
-    may_update_itself: bool = False
+    untrusted_triggers: set[str] = field(default_factory=set)
     references: list[Fact] = field(default_factory=list)
     referrers: list[Fact] = field(default_factory=list)
     unique: set[str] = field(default_factory=set)
@@ -97,6 +99,7 @@ class TableFacts:
     required: set[str] = field(default_factory=set)
     filled: set[str] = field(default_factory=set)
     generated: set[str] = field(default_factory=set)
+    timed: set[str] = field(default_factory=set)
     types: dict[str, str] = field(default_factory=dict)
     converted: set[str] = field(default_factory=set)
     _of_other_kind: dict[sa.Table, list[str]] = field(default_factory=dict)
@@ -237,7 +240,14 @@ class Catalogue:
         aggregates = self._aggregate_tables.get(full_name, [])
         table = TableFacts(full_name, name[1], dialect_name, aggregates)
         table.is_partitioned = any(fact.kind is Kind.PARTITION_KEY for fact in self._facts[name])
+        named = {fact.label for fact in self._facts[name] if fact.kind is Kind.TRIGGER}
+        named.intersection_update(self._harmless_triggers)
+        trusted = {each for each in named if _is_trusted(each, self._facts[name])}
+        table.has_harmless_trigger = bool(trusted)
+        table.untrusted_triggers = named - trusted
         for fact in self._facts[name]:
+            if fact.kind is Kind.TRIGGER and fact.label in trusted:
+                continue
             if not (table.aggregates and self._is_known_from_mapping(table, fact)):
                 self._add(table, fact)
         for part in table.aggregates:
@@ -275,9 +285,6 @@ class Catalogue:
         match fact.kind:
             case Kind.NOT_ORDINARY:
                 table.is_ordinary = False
-            case Kind.TRIGGER if fact.label in self._harmless_triggers:
-                table.has_harmless_trigger = True
-                table.may_update_itself |= not fact.operations & catalogue_queries.BEFORE_EACH_ROW
             case Kind.TRIGGER if frozenset(fact.columns) in versions:
                 table.version_triggers.append(fact)
             case Kind.TRIGGER | Kind.RULE | Kind.POLICY | Kind.FUNCTION:
@@ -299,6 +306,28 @@ class Catalogue:
                 table.filled.update(fact.columns)
             case Kind.GENERATED:
                 table.generated.update(fact.columns)
+            case Kind.TIMED:
+                table.timed.update(fact.columns)
+
+
+def _is_trusted(trigger: str, facts: set[Fact]) -> bool:
+    """Tell whether all triggers with a name, of which each partition may have one, only assign."""
+    triggers = [fact for fact in facts if fact.kind is Kind.TRIGGER and fact.label == trigger]
+    if not all(fact.operations & catalogue_queries.BEFORE_EACH_ROW for fact in triggers):
+        return False
+    keys = _columns_of(facts, Kind.UNIQUE, Kind.EXCLUDED, Kind.REFERRED)
+    if keys & _columns_of(facts, Kind.GENERATED):  # Such a key may be computed from any column.
+        return False
+    sources = [json.loads(fact.label) for fact in facts if fact.kind is Kind.SOURCE]
+    return all(
+        named_triggers.only_assigns(arguments, source, keys)
+        for name, arguments, source in sources
+        if name == trigger
+    )
+
+
+def _columns_of(facts: set[Fact], *kinds: Kind) -> set[str]:
+    return {column for fact in facts if fact.kind in kinds for column in fact.columns}
 
 
 def _full_name(name: Name, facts: set[Fact]) -> Name:

@@ -49,6 +49,8 @@ _IS_POSITIVE = (
     rf"^{_comparison(_ABOVE | _AT_LEAST)}\{{VAR {_DETAILS}"
     rf"\{{CONST {_DETAILS}\[( 0)+ \]{_DETAILS}$"
 )
+# now(), transaction_timestamp() and statement_timestamp(), or CURRENT_TIMESTAMP and its relatives.
+_HAS_TIME = ":funcid (1299|2647|2648) |SQLVALUEFUNCTION :op [1-8] "
 _COLUMN_NUMBER = r":varattno (\d+)"
 
 # Each of these selects one kind of fact about the table `t`, a row of `pg_class`. The columns are:
@@ -82,6 +84,14 @@ _TRIGGERS = f"""
             THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
         END, CASE WHEN NOT relispartition THEN t.oid END, tgattr::int2[]
     FROM pg_trigger WHERE relhastriggers AND tgrelid = t.oid AND {_IS_ACTIVE_TRIGGER}
+"""
+_TRIGGER_SOURCES = f"""
+    SELECT 'source', json_build_array(tgname, encode(tgargs, 'escape'), (
+        SELECT CASE WHEN prolang > {_LANGUAGE_C} THEN prosrc ELSE '' END
+        FROM pg_proc WHERE oid = tgfoid
+    ))::text, 0, NULL, NULL, NULL
+    FROM pg_trigger WHERE relhastriggers AND tgrelid = t.oid
+        AND tgtype & {_BEFORE_AND_ROW} = {_BEFORE_AND_ROW} AND {_IS_ACTIVE_TRIGGER}
 """
 # The project's functions that defaults, checks and domains call.
 _FUNCTIONS = f"""
@@ -156,6 +166,10 @@ _COLUMN_TRAITS = f"""
         ('required', attnotnull),
         ('filled', atthasdef OR attidentity <> '' OR atttypid >= {_FIRST_USER_OID}),
         ('generated', attgenerated <> ''),
+        ('timed', atthasdef AND (
+            SELECT adbin::text ~ '{_HAS_TIME}' FROM pg_attrdef
+            WHERE adrelid = attrelid AND adnum = attnum
+        )),
         ('checked', atttypid >= {_FIRST_USER_OID})
     ) AS kinds (kind, applies)
     WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND applies GROUP BY kind
@@ -166,6 +180,7 @@ _FACTS_OF_TABLE = "UNION ALL".join(
         _POLICIES,
         _RULES,
         _TRIGGERS,
+        _TRIGGER_SOURCES,
         _FUNCTIONS,
         _INDEXES,
         _CHECKS_AND_FOREIGN_KEYS,
@@ -226,6 +241,15 @@ _CALLED_NAMES = f"""
         )
     )
 """
+# No index finds these, so they are read only for the empty name.
+_DEFERRED_TRIGGERS = """
+    SELECT position, NULL, 'trigger', found.name, 0, NULL, NULL, NULL
+    FROM names, LATERAL (
+        SELECT min(conname::text) FROM pg_constraint
+        WHERE names.name = '' AND contype = 't' AND condeferred
+    ) AS found (name)
+    WHERE found.name IS NOT NULL
+"""
 POSTGRESQL = f"""
 WITH names AS (
     SELECT position - 1 AS position, (item ->> 0)::name AS schema, (item ->> 1)::name AS name,
@@ -253,6 +277,8 @@ WITH names AS (
     UNION ALL SELECT position, NULL, 'table', '', 0, NULL, oid, NULL FROM found
 
     UNION ALL {_CALLED_NAMES}
+
+    UNION ALL {_DEFERRED_TRIGGERS}
 )
 SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_array(
     position, kind, label, bits,

@@ -15,7 +15,7 @@ from persistence.aggregates.row_changes import (
     change_of_row,
     changes_of_object,
 )
-from persistence.batches.proof.catalogue import Catalogue, TableFacts
+from persistence.batches.proof.catalogue import DATABASE, Catalogue, TableFacts
 from persistence.engine.database import Transaction
 from persistence.engine.statements import (
     Name,
@@ -128,6 +128,10 @@ class Footprints:
     def referrers(self, table: TableFacts) -> list[TableFacts]:
         return self._look_up([key.other for key in table.referrers]) if table.referrers else []
 
+    def find_deferred_trigger(self) -> str | None:
+        (database,) = self._look_up([DATABASE])
+        return next((trigger.label for trigger in database.code), None)
+
     def _look_up(self, names: Collection[Name]) -> list[TableFacts]:
         return self._catalogue.look_up(self._transaction, names)
 
@@ -136,7 +140,7 @@ def _may_cascade(statement: Statement, table: TableFacts) -> bool:
     """Tell whether a write may change or remove a value that a foreign key refers to."""
     if statement.operations == Operation.INSERT:
         return False
-    if statement.set_names is None or table.may_update_itself:
+    if statement.set_names is None:
         return True
     if table.is_partitioned:
         return True  # A row that leaves its partition is deleted there.

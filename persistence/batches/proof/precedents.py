@@ -13,7 +13,7 @@ from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.batches.proof.footprints import Footprint
 from persistence.batches.proof.layouts import layout_of
-from persistence.engine.statements import Statement
+from persistence.engine.statements import Statement, timed_columns
 
 
 class Precedents:
@@ -32,7 +32,8 @@ class Precedents:
             self._statements |= command.use.statements
             self._hooks = hooks.registrations(command.session)
         for table, row in command.new_rows:
-            if not (table.referrers or table.of_other_kind(row.table)):
+            is_timed = table.timed or timed_columns(row.table)
+            if not (table.referrers or is_timed or table.of_other_kind(row.table)):
                 self._tables_of_rows.add(row.table)
         for table, change in command.changes:
             dto_class = table.aggregates[0].dto_class
@@ -40,7 +41,7 @@ class Precedents:
                 continue
             required = table.required & change.keys.keys()
             self._required_fields[dto_class] = [change.keys[column] for column in required]
-            if table.referrers or table.has_harmless_trigger:
+            if table.referrers or table.has_harmless_trigger or table.timed:
                 self._only_updates.add(dto_class)
 
     def cover_aggregates(self, identity_maps: Iterable[IdentityMap[Any]]) -> bool:
@@ -60,7 +61,7 @@ class Precedents:
     def cover_session(self, session: UnitOfWorkSession) -> bool:
         """Tell whether a command has only run known statements, and added rows to known tables."""
         use = session.use
-        if use.has_unknown_sql or session.has_lent_connection:
+        if use.has_savepoint:
             return False
         if use.uses_objects or session.delayed.has_had_objects:
             return False

@@ -2,15 +2,16 @@
 
 In a segment, the aggregates and rows of earlier commands are still in memory, and are written
 together later. A command is harmless if neither the database nor the project's code can notice
-that. Begin with `Proof._find_doubt`, which has the four conditions.
+that. Begin with `Proof._find_doubts`, which has the conditions. `doubts.py` has the verdicts.
 
 A harmless command can still leave an aggregate *stale*: only a write and a load can tell its state,
 as with a filled column. The segment then goes on until a command needs that aggregate.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from contextvars import Context, copy_context
-from itertools import chain
+from dataclasses import dataclass, field
+from itertools import chain, islice
 from typing import Any
 
 from sqlalchemy.orm import Mapper
@@ -22,7 +23,7 @@ from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.row_changes import RowChange, change_of_row
 from persistence.batches.proof import context_variables, doubts
 from persistence.batches.proof.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
-from persistence.batches.proof.doubts import Doubt
+from persistence.batches.proof.doubts import Doubt, Verdict
 from persistence.batches.proof.footprints import Footprint, Footprints
 from persistence.batches.proof.layouts import layout_of
 from persistence.batches.proof.precedents import Precedents
@@ -33,9 +34,19 @@ from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import (
     Name,
     Operation,
+    Statement,
     has_column_that_may_query,
     is_expression,
+    timed_columns,
 )
+
+
+@dataclass
+class FactoryReads:
+    """What the factories of a segment have read: their queries, and the classes of aggregates."""
+
+    statements: set[Statement] = field(default_factory=set)
+    dto_classes: set[type] = field(default_factory=set)
 
 
 class Proof:
@@ -44,9 +55,15 @@ class Proof:
     Attributes:
         stale: The kinds and ids of the aggregates that memory cannot give as a load would. The
             segment must end before a command uses one.
+        has_stale_factory: A command has written what a factory has read. The segment must end.
     """
 
-    def __init__(self, catalogue: Catalogue, transaction: Transaction) -> None:
+    def __init__(
+        self, catalogue: Catalogue, transaction: Transaction, factory_reads: FactoryReads
+    ) -> None:
+        self._transaction = transaction
+        self._factory_reads = factory_reads
+        self.has_stale_factory = False
         self._footprints = Footprints(catalogue, transaction)
         self._precedents = Precedents()
         self.stale: set[tuple[str, AggregateId]] = set()
@@ -63,21 +80,31 @@ class Proof:
         identity_maps: Collection[IdentityMap[Any]],
         session: UnitOfWorkSession | None,
         variables: Context,
-    ) -> Doubt | None:
-        """Return why the command that has just run is not proven to be harmless, or None."""
-        if session and (session.use.has_failed or session.delayed.failure or not session.is_active):
-            return doubts.FAILED_STATEMENT  # The transaction may answer no further query.
+    ) -> Sequence[Doubt]:
+        """Return why the command that has just run is not proven to be harmless, if it is not."""
+        if session and self._is_aborted(session):
+            return [doubts.ABORTED]
         try:
             if self._has_precedent(identity_maps, session, variables):
                 self._rows_of_precedents += session.use.rows if session else ()
-                return None
+                return ()
             return self._prove(self._footprints.collect(identity_maps, session, variables))
         except PersistenceError:
             raise
         except CatalogueUnreadable:
-            return doubts.NO_CATALOGUE
+            return [doubts.NO_CATALOGUE]
         except Exception as error:  # A project's odd value or mapping must not fail its command.
-            return doubts.ERROR.about(type(error).__name__)
+            return [doubts.ERROR.about(type(error).__name__)]
+
+    def forget_precedents(self) -> None:
+        """Have each command examined again, since a further factory has read something."""
+        self._precedents = Precedents()
+
+    def _is_aborted(self, session: UnitOfWorkSession) -> bool:
+        """Tell whether the transaction may answer no further query."""
+        if session.delayed.failure or not session.is_active:
+            return True
+        return session.use.has_failed and self._transaction.has_failed_statement
 
     def _has_precedent(
         self,
@@ -91,40 +118,62 @@ class Proof:
             return False
         return self._precedents.cover_aggregates(identity_maps)
 
-    def _prove(self, command: Footprint) -> Doubt | None:
+    def _prove(self, command: Footprint) -> list[Doubt]:
         for row in self._rows_of_precedents:
             self._references.add(self._footprints.facts_of(row.table), change_of_row(row))
         self._rows_of_precedents.clear()
-        doubt = self._find_doubt(command)
-        if doubt is None:
+        found = self._find_doubts(command)
+        if all(doubt.verdict is Verdict.SEES_TIME for doubt in found):
             self._remember(command)
-            if not self.stale:  # Otherwise no precedent counts.
-                self._precedents.add(command)
-        return doubt
+        if not (found or self.stale):  # With a stale aggregate, no precedent counts.
+            self._precedents.add(command)
+        return found
 
     # The conditions
 
-    def _find_doubt(self, command: Footprint) -> Doubt | None:
+    def _find_doubts(self, command: Footprint) -> list[Doubt]:
         """Check the conditions. `Precedents` must cover nothing that could fail one of them."""
-        found = chain(
+        about_segment = chain(
             self._check_sql(command),
             self._check_hidden_code(command),
             self._check_keys(command),
             self._check_python(command),
         )
-        return next(found, None)
+        found = list(islice(about_segment, 1))
+        if not self._transaction.is_postgresql:  # SQLite has no such time, and no such triggers.
+            return found
+        hiding = (doubt for doubt in self._check_hidden_code(command) if doubt.hides_sql)
+        hidden = next(hiding, None) if found else None
+        if hidden is None:
+            return [*found, *islice(self._check_time(command), 1)]
+        if trigger := self._footprints.find_deferred_trigger():
+            return [doubts.DEFERRED_TRIGGER.about(hidden.reason, trigger)]
+        return [*found, hidden._replace(verdict=Verdict.SEES_TIME)]
+
+    def _check_time(self, command: Footprint) -> Iterator[Doubt]:
+        """It neither reads nor stores the time of the transaction."""
+        for statement in command.use.statements:
+            if statement.sees_time:
+                yield doubts.TIME_IN_STATEMENT
+            for table, operations in self._footprints.accesses_of(statement):
+                for column in (
+                    table.timed - statement.inserted if operations & Operation.INSERT else ()
+                ):
+                    yield doubts.TIME_AS_DEFAULT.about(f"{table.label}.{column}")
+        for table, change in command.changes + command.new_rows:
+            if change.operation is Operation.INSERT:
+                for column in table.timed | timed_columns(change.table):
+                    if change.value(column) is None:
+                        yield doubts.TIME_AS_DEFAULT.about(f"{table.label}.{column}")
 
     def _check_sql(self, command: Footprint) -> Iterator[Doubt]:
         """Its SQL cannot reach anything that is still in memory."""
-        # SQLAlchemy has built it, without text or unknown functions.
-        if command.use.has_unknown_sql:
-            yield doubts.UNKNOWN_SQL
-        if command.session and command.session.has_lent_connection:
-            yield doubts.CONNECTION
-        # It and the new rows reach only ordinary tables, which hold no aggregates.
+        if command.use.has_failed:
+            yield doubts.FAILED_STATEMENT
+        if command.use.has_savepoint:
+            yield doubts.SAVEPOINT
+        # It and the new rows reach only tables that hold no aggregates.
         for table, _ in command.accesses:
-            if not table.is_ordinary:
-                yield doubts.NOT_ORDINARY.about(table.label)
             if table.aggregates:
                 yield doubts.TABLE_OF_AGGREGATES.about(table.label)
             # A query has the rows of `insert` written first, but only if it has their table's name.
@@ -139,8 +188,10 @@ class Proof:
 
     def _check_hidden_code(self, command: Footprint) -> Iterator[Doubt]:
         """Nothing runs that could see what is unwritten, or count the writes."""
-        # No trigger, rule, policy or function of the project runs in the database.
+        # No view, trigger, rule, policy or function of the project runs in the database.
         for table, operations in command.accesses:
+            if not table.is_ordinary:
+                yield doubts.NOT_ORDINARY.about(table.label)
             if table.code:
                 yield from _check_database_code(table, operations)
         for table, change in command.changes:
@@ -229,6 +280,8 @@ class Proof:
     def _remember(self, command: Footprint) -> None:
         """Note what a harmless command has proven, and what it leaves in memory."""
         self.stale.update(command.stale)
+        if self._factory_reads.statements or self._factory_reads.dto_classes:
+            self.has_stale_factory = self._has_written_for_factory(command)
         self._proven_classes.update(each.dto_class for each, _ in command.aggregates)
         for table, change in command.changes + command.new_rows:
             if table.references:
@@ -244,6 +297,24 @@ class Proof:
                 self._footprints.facts_of(table).name for table in tables
             )
 
+    def _has_written_for_factory(self, command: Footprint) -> bool:
+        """Tell whether a command may have written a table that a factory has read."""
+        footprints = self._footprints
+        read = [
+            table
+            for each in self._factory_reads.statements
+            for table, _ in footprints.accesses_of(each)
+        ]
+        for dto_class in self._factory_reads.dto_classes:
+            read += [footprints.facts_of(part.table) for part in layout_of(dto_class).tables]
+        written = {table.name for table, _ in command.changes}
+        written |= {table.name for table, how in command.accesses if how != Operation.READ}
+        # A view or a policy may read any table.
+        has_hidden_read = any(
+            not each.is_ordinary or any(_check_database_code(each, Operation.READ)) for each in read
+        )
+        return bool(written) and (has_hidden_read or any(each.name in written for each in read))
+
 
 def _chooses_key(table: TableFacts, change: RowChange) -> bool:
     if change.operation is not Operation.INSERT:
@@ -253,8 +324,6 @@ def _chooses_key(table: TableFacts, change: RowChange) -> bool:
 
 def _may_name(table: TableFacts, change: RowChange, columns: Collection[str]) -> bool:
     """Tell whether the statement for an aggregate's row may run a trigger UPDATE OF `columns`."""
-    if table.may_update_itself:
-        return True
     always_named = table.generated.union(*(part.owner | part.version for part in table.aggregates))
     return change.may_name(columns) or not always_named.isdisjoint(columns)
 
@@ -267,7 +336,9 @@ def _check_database_code(
             continue
         if change and code.other_columns and not _may_name(table, change, code.other_columns):
             continue
-        if code.kind is Kind.TRIGGER:
+        if code.kind is Kind.TRIGGER and code.label in table.untrusted_triggers:
+            yield doubts.UNTRUSTED_TRIGGER.about(code.label)
+        elif code.kind is Kind.TRIGGER:
             yield doubts.TRIGGER.about(code.label)
         else:
             yield doubts.DATABASE_CODE.about(code.kind, code.label)
