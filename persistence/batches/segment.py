@@ -188,7 +188,7 @@ class Segment:
         return self._has_expired_objects or bool(proof and (proof.stale or proof.has_stale_factory))
 
     def is_stale_for(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
-        """Tell whether a command for these kinds and ids would get other values in a new segment."""
+        """Tell whether a new segment would give a command for these kinds and ids other values."""
         proof = self._proof
         if self._has_expired_objects or (proof and proof.has_stale_factory):
             return True

@@ -497,6 +497,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         self._root: sa.RootTransaction | None = None
         self._guards: ExitStack | None = None
         self._watch: Watch | None = None
+        self._is_connecting = False
         self._keeps_connection = True
 
     def __exit__(self, *error: object) -> None:
@@ -505,7 +506,11 @@ class Transaction(AbstractContextManager["Transaction"]):
     @property
     def connection(self) -> sa.Connection:
         if self._connection is None:
-            self._connection = self._connect()
+            self._is_connecting = True
+            try:
+                self._connection = self._connect()
+            finally:
+                self._is_connecting = False
             self._root = self._connection.begin()
         return self._connection
 
@@ -526,7 +531,8 @@ class Transaction(AbstractContextManager["Transaction"]):
         return self.is_postgresql and self.driver.info.transaction_status == is_in_error
 
     def runs_on(self, connection: object) -> bool:
-        return connection is not None and connection is self._connection
+        """Tell whether a connection is this one. A new engine first examines its server."""
+        return self._is_connecting or (connection is not None and connection is self._connection)
 
     def discard_connection_at_end(self) -> None:
         self._keeps_connection = False

@@ -1,5 +1,6 @@
 """A consumer's batch loop without a broker."""
 
+from collections import Counter
 from collections.abc import Callable
 
 from tests.support.intake import FakeIntake
@@ -8,7 +9,7 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.contention import Contention
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
-from worker.processing.decoding import CommandDecoder
+from worker.processing.decoding import CommandDecoder, MessageBatch
 from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.processor import Processor
 from worker.processing.scheduler import SchedulePlanner, Scheduler
@@ -45,3 +46,15 @@ class LoopParts:
         self.loop = Batcher(
             component, self.processor, deliveries, self.scheduler, self.sizer, contention
         )
+
+
+def apply_whole(processor: Processor, batch: MessageBatch) -> Counter[str]:
+    """Apply commands in as many transactions as they need, and count their results."""
+    counts = Counter[str]()
+    for _ in range(len(batch)):
+        result = processor.apply(batch)
+        counts += result.counts
+        batch = result.unfinished
+        if not batch:
+            break
+    return counts

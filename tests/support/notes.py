@@ -13,7 +13,7 @@ from persistence.engine.database import Database
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.sample import scripted
-from tests.support.batch_loops import LoopParts
+from tests.support.batch_loops import LoopParts, apply_whole
 from tests.support.component import rows, settings
 from tests.support.messages import message
 from worker import Aggregate
@@ -114,7 +114,7 @@ class Notes:
         return self.waiting()[-1]["command_id"]
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
-        return self.processor.apply(batch).counts
+        return apply_whole(self.processor, batch)
 
     def deliver(self, *items: DecodedMessage, is_suspected_poison: bool = False) -> None:
         """Put messages into the queue."""

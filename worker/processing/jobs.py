@@ -245,4 +245,4 @@ class JobRunner:
         """Carry out a decision on our own connection, unless the command has been settled since."""
         decide = partial(decisions.decide_after_rollback, decision=decision)
         mode = RecordOnly(decide, observer=self._mode.observer, has_aggregates=False)
-        return run_transaction(self._shared, [item], mode)
+        return run_transaction(self._shared, mode, [item])

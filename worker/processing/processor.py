@@ -102,9 +102,10 @@ class Processor:
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
             if cut.are_of_services:
                 result = run_jobs(self._shared, mode, sort(self._shared, mode, decoded))
-            else:
-                result = self._run_first_part(decoded, mode)
-        return _with_rest(result, cut.rest)
+                return _with_rest(result, cut.rest)
+            run = partial(run_transaction, self._shared, mode)
+            result, rest = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
+            return _with_rest(result, [*rest, *cut.rest])
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them.
@@ -118,7 +119,9 @@ class Processor:
             wait = decisions.wait_as_suspected_poison(self._component.database.now())
             mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
-            return self._run_first_part(decoded, mode)
+            run = partial(run_transaction, self._shared, mode)
+            result, _ = self._shared.planner.run(decoded, run)
+            return result
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
@@ -126,27 +129,27 @@ class Processor:
         if cut_batch(self._component, [item]).are_of_services:
             return run_jobs(self._shared, mode, sort(self._shared, mode, [item]))
         # Without savepoints, the handler might have to run a second time.
-        return run_transaction(self._shared, [item], mode, Plan(1, Savepoints.FULL))
+        return run_transaction(self._shared, mode, [item], Plan(1, Savepoints.FULL))
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
         decide = partial(decisions.decide_deferred, wait=wait)
         count = count_until_random_id(batch)
         with self._counting_crashes(batch[:count]) as decoded:
-            result = run_transaction(self._shared, decoded, RecordOnly(decide))
+            result = run_transaction(self._shared, RecordOnly(decide), decoded)
         return _with_rest(result, batch[count:])
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
         decide = partial(decisions.decide_refused, error=error)
         with self._counting_crashes(batch) as decoded:
-            return run_transaction(self._shared, decoded, RecordOnly(decide))
+            return run_transaction(self._shared, RecordOnly(decide), decoded)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
         decide = partial(decisions.decide_dead_lettered, command_queue=self._settings.command_queue)
         mode = RecordOnly(decide, SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
-        return run_transaction(self._shared, batch, mode)
+        return run_transaction(self._shared, mode, batch)
 
     def is_stored(self, items: MessageBatch) -> bool:
         """Tell whether the inbox knows all commands of a batch."""
@@ -159,15 +162,6 @@ class Processor:
         self._activity.crash_counts.lower_counts(self._component.database)
 
     # Around the transaction
-
-    def _run_first_part(self, batch: MessageBatch, mode: RunHandlers) -> BatchResult:
-        """Settle the first commands, as far as they may share a transaction."""
-
-        def run(items: MessageBatch, plan: Plan) -> BatchResult:
-            return run_transaction(self._shared, items, mode, plan)
-
-        result, rest = self._shared.planner.run(batch, run)  # repeats it if a shortcut fails
-        return _with_rest(result, rest)
 
     def _batch_span(self, batch: MessageBatch) -> AbstractContextManager[object]:
         headers = (item.message.headers for item in batch)

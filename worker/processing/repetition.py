@@ -4,17 +4,17 @@ A batch takes three shortcuts: its commands share a transaction, they share memo
 savepoints. If it finds that one of them may have changed a result, it raises a `ShortcutFailed` and
 is rolled back. That fails no command and counts no attempt. `Planner.run` then repeats it:
 
-| The batch has found that                     | It raises               | It runs again with    |
-|----------------------------------------------|-------------------------|-----------------------|
-| an unproven command has shared a segment     | UnprovenCommand         | that type alone       |
-| a trigger, a key or the like has come or gone| CatalogueChanged        | the new facts         |
-| memory cannot undo a failed command          | LightSavepointsRequired | light savepoints      |
-| a command can notice the shared transaction  | SmallerBatchRequired    | fewer commands        |
-| a command is about to use another connection | OtherConnectionUsed     | one, in a savepoint   |
-| its aggregates take too much memory          | TooMuchLoaded           | half of its commands  |
-| something was kept beyond its segment        | SegmentRefused          | one command at a time |
-| a write of some command is or may be refused | SavepointsRequired      | the same, and then a  |
-|                                              |                         | full savepoint        |
+| The batch has found that                    | It raises               | It runs again with     |
+|---------------------------------------------|-------------------------|------------------------|
+| an unproven command has shared a segment    | UnprovenCommand         | that type alone        |
+| a trigger, a key or the like has changed    | CatalogueChanged        | the new facts          |
+| memory cannot undo a failed command         | LightSavepointsRequired | light savepoints       |
+| a command can notice the shared transaction | SmallerBatchRequired    | fewer commands         |
+| a command would use another connection      | OtherConnectionUsed     | one, in a savepoint    |
+| its aggregates take too much memory         | TooMuchLoaded           | half of its commands   |
+| something was kept beyond its segment       | SegmentRefused          | one command at a time  |
+| a write of some command may be refused      | SavepointsRequired      | one command at a time  |
+| a write of its only command is refused      | SavepointsRequired      | a full savepoint       |
 
 Any other error ends the batch. `recovery.py` then decides about its commands, which may come back
 in other batches.
@@ -50,7 +50,7 @@ class Plan:
         return self.repetition_count >= MAX_REPETITIONS
 
 
-def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:
+def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:  # noqa: PLR0911 - a table
     """Return the plan of a batch's repetition, or None if no slower way can help."""
     again = replace(plan, repetition_count=plan.repetition_count + 1)
     match finding:

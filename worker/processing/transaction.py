@@ -203,7 +203,7 @@ class Settled(NamedTuple):
 
 
 def run_transaction(
-    shared: Shared, items: MessageBatch, mode: Mode, plan: Plan = _FIRST_PLAN
+    shared: Shared, mode: Mode, items: MessageBatch, plan: Plan = _FIRST_PLAN
 ) -> BatchResult:
     """Settle commands in one transaction of our own connection. Raises `PersistenceError`."""
     with shared.component.open_batch(shared.heartbeat) as batch:

@@ -188,18 +188,7 @@ class Proof:
 
     def _check_hidden_code(self, command: Footprint) -> Iterator[Doubt]:
         """Nothing runs that could see what is unwritten, or count the writes."""
-        # No view, trigger, rule, policy or function of the project runs in the database.
-        for table, operations in command.accesses:
-            if not table.is_ordinary:
-                yield doubts.NOT_ORDINARY.about(table.label)
-            if table.code:
-                yield from _check_database_code(table, operations)
-        for table, change in command.changes:
-            if table.code:
-                yield from _check_database_code(table, change.operation, change)
-            for trigger in table.version_triggers:
-                if not change.concerns(trigger.columns):
-                    yield doubts.VERSION_TRIGGER.about(trigger.label)
+        yield from _check_tables(command)
         # The database converts no new row, which it would do differently for many rows.
         for table, change in command.changes + command.new_rows:
             for column in table.of_other_kind(change.table):
@@ -299,21 +288,21 @@ class Proof:
 
     def _has_written_for_factory(self, command: Footprint) -> bool:
         """Tell whether a command may have written a table that a factory has read."""
-        footprints = self._footprints
-        read = [
-            table
-            for each in self._factory_reads.statements
-            for table, _ in footprints.accesses_of(each)
-        ]
-        for dto_class in self._factory_reads.dto_classes:
-            read += [footprints.facts_of(part.table) for part in layout_of(dto_class).tables]
         written = {table.name for table, _ in command.changes}
         written |= {table.name for table, how in command.accesses if how != Operation.READ}
-        # A view or a policy may read any table.
-        has_hidden_read = any(
-            not each.is_ordinary or any(_check_database_code(each, Operation.READ)) for each in read
-        )
-        return bool(written) and (has_hidden_read or any(each.name in written for each in read))
+        for table in self._tables_of_factories() if written else ():
+            may_read_any = not table.is_ordinary or any(_check_database_code(table, Operation.READ))
+            if may_read_any or table.name in written:
+                return True
+        return False
+
+    def _tables_of_factories(self) -> Iterator[TableFacts]:
+        for statement in self._factory_reads.statements:
+            for table, _ in self._footprints.accesses_of(statement):
+                yield table
+        for dto_class in self._factory_reads.dto_classes:
+            for part in layout_of(dto_class).tables:
+                yield self._footprints.facts_of(part.table)
 
 
 def _chooses_key(table: TableFacts, change: RowChange) -> bool:
@@ -326,6 +315,21 @@ def _may_name(table: TableFacts, change: RowChange, columns: Collection[str]) ->
     """Tell whether the statement for an aggregate's row may run a trigger UPDATE OF `columns`."""
     always_named = table.generated.union(*(part.owner | part.version for part in table.aggregates))
     return change.may_name(columns) or not always_named.isdisjoint(columns)
+
+
+def _check_tables(command: Footprint) -> Iterator[Doubt]:
+    """No view, trigger, rule, policy or function of the project runs in the database."""
+    for table, operations in command.accesses:
+        if not table.is_ordinary:
+            yield doubts.NOT_ORDINARY.about(table.label)
+        if table.code:
+            yield from _check_database_code(table, operations)
+    for table, change in command.changes:
+        if table.code:
+            yield from _check_database_code(table, change.operation, change)
+        for trigger in table.version_triggers:
+            if not change.concerns(trigger.columns):
+                yield doubts.VERSION_TRIGGER.about(trigger.label)
 
 
 def _check_database_code(

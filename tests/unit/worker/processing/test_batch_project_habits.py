@@ -21,6 +21,7 @@ from tests.support.program_model import (
     CLERK,
     Invoice,
     Receipt,
+    carts,
     ledger,
     trail,
     visits,
@@ -50,7 +51,7 @@ from worker.composition import compose
 
 __all__ = ["sqlite_by_default"]
 
-RUNS_ALONE = kiosk(execute(text("UPDATE trail SET amount = 0")))
+RUNS_ALONE = kiosk(execute(carts.update().where(carts.c.id == 0).values(total=0)))
 
 
 def test_an_object_can_be_read_after_its_batch(database):
@@ -104,7 +105,7 @@ def test_a_tally_of_a_factory_lasts_beyond_a_segment(database):
         scope.runner.kept["count"] += 1
         return scope.runner.kept["count"]
 
-    step = execute(text("UPDATE trail SET amount = 0"))
+    (step,) = RUNS_ALONE.steps
     program = Program(
         [cart(count, step)] * 3, factory=[lambda scope: scope.runner.kept.update(count=0)]
     )
@@ -264,7 +265,7 @@ def test_a_factory_can_add_a_hook_to_the_connection(database):
     program = Program([cart(insert_by_statement(ledger, id=1))] * 3, factory=[add_hook])
     with capture_logs() as logs:
         check(database, program, stored={"trail.amount": [1, 1, 1]})
-    assert [line["event"] for line in logs].count("batches with several segments are split") == 1
+    assert [line["event"] for line in logs].count("commands of this type commit alone") == 2
 
 
 def test_factories_that_share_a_cache_are_all_called_for_a_new_segment(migrated_sqlite_url):

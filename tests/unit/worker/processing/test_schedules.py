@@ -116,7 +116,7 @@ def test_a_function_can_return_tasks_dated_commands_or_nothing(job):
 
 def test_schedules_with_the_same_time_each_run(job):
     job.release(NIGHTLY, NIGHTLY)
-    assert job.work_at(june(1)) == {"applied": 4}
+    assert job.work_at(june(1)) + job.work_at(june(1, 3, 1)) == {"applied": 4}
 
 
 def test_after_an_outage_the_stored_run_is_late_and_later_ones_are_skipped(job):

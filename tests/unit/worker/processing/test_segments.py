@@ -43,7 +43,7 @@ from tests.support.program_steps import (
 )
 from tests.support.programs import Program, Runner, cart, cases, check, kiosk
 from worker.definition.component import read_definition
-from worker.processing import repetition
+from worker.processing import forecasts, repetition
 from worker.runtime.exceptions import SettingsError
 
 __all__ = ["sqlite_by_default"]
@@ -73,6 +73,7 @@ def observe(database, program):
     return SimpleNamespace(
         segments=list(map(list(dict.fromkeys(units)).index, units)),
         alone=[line for line in logs if line["event"] == "commands of this type run alone"],
+        committing_alone=[line for line in logs if line["event"].endswith("type commit alone")],
         savepoints=[line for line in logs if line["event"] == "commands get savepoints"],
         repetition_count=sum(line["event"].startswith("again") for line in logs),
         statements=statements,
@@ -89,10 +90,6 @@ def booking(id, *steps):
 
 def read_cart(scope):
     scope.runner.cart_entry.repository(scope.unit).find(1)
-
-
-def take_connection(scope):
-    scope.unit.session.connection()
 
 
 def set_and_reset(scope):
@@ -128,9 +125,6 @@ def set_and_reset(scope):
         ),
         "the check of versions": (
             thrice(schema=[redefine("carts.version", "CHECK (version > 0)")]),
-        ),
-        "a harmless trigger": (
-            thrice(schema=[CARTS_ARE_AUDITED], harmless_triggers=("audits_carts",)),
         ),
         "a trigger of another operation": (
             thrice(schema=[trigger("AFTER DELETE ON carts", "UPDATE trail SET amount = 1")]),
@@ -180,6 +174,12 @@ def set_and_reset(scope):
                 ],
                 mapping="foreign",
                 harmless_triggers=("t",),
+            ),
+        ),
+        "a harmless trigger": (
+            thrice(
+                schema=[trigger("BEFORE UPDATE ON carts", "NEW.at := now()", "stamps")],
+                harmless_triggers=("stamps",),
             ),
         ),
         "a disabled trigger": (
@@ -259,7 +259,7 @@ def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
 
 @on_both
 def test_the_log_says_once_why_a_type_runs_alone(database):
-    seen = observe(database, thrice(schema=[CARTS_ARE_AUDITED], earlier=[cart()] * 2))
+    seen = observe(database, thrice(schema=[CARTS_ARE_AUDITED], earlier=[cart(), cart(id=2)]))
     (line,) = seen.alone
     assert (line["command_type"], seen.repetition_count) == ("cart.Use0", 0)
     assert "audits_carts" in line["because"]
@@ -302,7 +302,7 @@ def test_after_three_repetitions_all_commands_run_alone(sqlite):
 
 @pytest.mark.parametrize(("harmless_count", "segments"), [(2, [0, 1, 2]), (3, [0, 0, 0])])
 def test_a_type_shares_again_after_a_commit(sqlite, monkeypatch, harmless_count, segments):
-    monkeypatch.setattr(repetition, "COMMANDS_ALONE", 3)
+    monkeypatch.setattr(forecasts, "COMMANDS_ALONE", 3)
     harmless = cart(type=0)
     earlier = [*[harmless] * 4, cart(QUERY, type=0), *[harmless] * harmless_count]
     seen = observe(sqlite, Program([harmless] * 3, earlier=earlier))
@@ -335,14 +335,9 @@ def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements
     assert len(more.statements) - len(few.statements) == 3
 
 
-@pytest.mark.parametrize(
-    ("step", "lock_count"),
-    [(QUERY, 1), (take_connection, 3)],
-    ids=["a query", "the connection"],
-)
-def test_a_later_segment_locks_again_only_if_locks_may_be_gone(postgresql, step, lock_count):
-    seen = observe(postgresql, thrice(step, mapping="lines"))
-    assert sum("FOR NO KEY UPDATE" in each for each in seen.statements) == lock_count
+def test_a_later_segment_does_not_lock_again(postgresql):
+    seen = observe(postgresql, thrice(QUERY, mapping="lines"))
+    assert sum("FOR NO KEY UPDATE" in each for each in seen.statements) == 1
 
 
 def test_a_later_segment_locks_what_a_savepoint_has_locked(postgresql):
@@ -365,7 +360,7 @@ def test_a_batch_confirms_only_the_tables_that_it_has_used(database):
 
 def test_a_table_with_an_heir_repeats_no_batch_of_other_aggregates(postgresql):
     schema = ["CREATE TABLE archived_carts () INHERITS (carts)"]
-    program = Program([kiosk()] * 2, schema, earlier=[cart()] * 2)
+    program = Program([kiosk()] * 2, schema, earlier=[cart(), cart(id=2)])
     assert observe(postgresql, program).repetition_count == 0
 
 
@@ -384,17 +379,17 @@ def test_a_later_segment_calls_only_the_factories_that_it_may_need(
     assert len(calls) == call_count
 
 
-def test_without_the_right_to_read_the_catalogue_all_commands_run_alone(postgresql):
+def test_without_the_right_to_read_the_catalogue_all_commands_commit_alone(postgresql):
     postgresql.write(text("REVOKE SELECT ON pg_trigger FROM PUBLIC"))
     try:
         seen = observe(postgresql, thrice())
     finally:
         postgresql.write(text("GRANT SELECT ON pg_trigger TO PUBLIC"))
     assert seen.segments == [0, 1, 2]
-    assert "catalogue" in seen.alone[0]["because"]
+    assert "catalogue" in seen.committing_alone[0]["because"]
 
 
-def test_an_error_in_the_proof_lets_a_command_run_alone(sqlite):
+def test_an_error_in_the_proof_lets_a_command_commit_alone(sqlite):
     class Odd(sa.TypeDecorator):
         impl = sa.Integer
         cache_ok = True
@@ -405,7 +400,7 @@ def test_an_error_in_the_proof_lets_a_command_run_alone(sqlite):
     odd = sa.Table("trail", sa.MetaData(), sa.Column("amount", Odd))
     seen = observe(sqlite, thrice(insert(odd, amount=1)))
     assert seen.segments == [0, 1, 2]
-    assert "ZeroDivisionError" in seen.alone[0]["because"]
+    assert "ZeroDivisionError" in seen.committing_alone[0]["because"]
 
 
 @pytest.mark.parametrize("names", ["set_updated_at", (print,), None])

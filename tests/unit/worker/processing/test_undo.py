@@ -7,6 +7,7 @@ from uuid import UUID, uuid4
 import pytest
 from sqlalchemy import create_engine, exc, text
 from sqlalchemy.orm import Session, registry
+from structlog.testing import capture_logs
 
 from domain.exceptions import DomainError
 from domain.messages import Command
@@ -233,11 +234,13 @@ def test_what_the_database_refuses_costs_the_command_alone(harness, beside):
     assert harness.versions(order_id) == [2, 3]
 
 
-def test_what_the_database_refuses_with_savepoints_needs_no_smaller_batch(harness):
+def test_after_a_refused_write_each_command_of_its_batch_commits_alone(harness):
     order_id, other_id = harness.place(), harness.place()
-    harness.apply(add(other_id, "bug"), add(order_id, "none", 0), add(order_id, "salt"))
-    assert harness.statements.count("RELEASE SAVEPOINT sa_savepoint_3") == 1
-    assert harness.savepoints == 2 + 3  # light ones until the refusal, then one for each command
+    with capture_logs() as logs:
+        harness.apply(add(other_id, "bug"), add(order_id, "none", 0), add(order_id, "salt"))
+    (line,) = [line for line in logs if line["event"] == "commands commit alone"]
+    assert "reject in the handler" in line["to_share"]
+    assert harness.order(order_id) == (2, {"salt": 1})
 
 
 @on_postgresql
