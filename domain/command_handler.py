@@ -181,8 +181,8 @@ class CommandHandler(Generic[A]):
     Attributes:
         repository: Loads aggregates in the transaction of the current command.
         now: The time at which the command is applied, in UTC and by the database's clock. `after`
-            in `Change.then` counts from it. The commands of one batch share it. In a scenario, it
-            is `world.now`.
+            in `Change.then` counts from it. Each command has its own, later than that of the
+            command before it. In a scenario, it is `world.now`.
         context: The `CommandContext` of the running command, which tells who has sent it. A unit
             test may assign one. An attribute of your own with this name takes its place.
         events: The classes of the public events. List those that the project defines itself, and

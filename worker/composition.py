@@ -73,7 +73,7 @@ def compose(
         schedules: The schedules that create commands and tasks at planned times.
         subscriptions: The subscriptions that turn foreign events into commands.
         reactions: The functions with which these aggregates answer each other's events.
-        harmless_triggers: The names of the triggers that need not make commands run alone.
+        harmless_triggers: The names of the triggers that only assign to their own row.
 
     Returns:
         The component. Its database connects when it is first used.

@@ -8,7 +8,7 @@ from typing import Any
 from persistence.engine.errors import TooMuchLoaded
 
 MAX_LOADED_BYTES = 8_000_000
-_BYTES_OF_ROW = 100  # Even a tiny child row becomes an object of the ORM.
+_BYTES_OF_ROW = 200  # Even a tiny child row becomes an object of the ORM.
 
 
 class LoadMeter:
