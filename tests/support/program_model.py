@@ -41,6 +41,16 @@ receipts = Table(
 )
 items = Table("items", metadata, _id(), Column("receipt_id", ForeignKey(receipts.c.id)))
 
+# Only some programs create these tables.
+_optional = MetaData()
+points = Table("points", _optional, Column("amount", Integer))
+postings = Table("postings", _optional, Column("amount", Integer))
+deposits = Table("deposits", _optional, Column("amount", Integer))
+categories = Table("categories", _optional, Column("name", Integer), Column("slug", Integer))
+history = Table(
+    "history", _optional, Column("owner", Text), Column("note", Integer), Column("stamp", Timestamp)
+)
+
 
 class Receipt(Row):
     pass
@@ -150,6 +160,12 @@ def _with_filled_column(*arguments, **options):
     return Mapping(_dto_with_filled(), _own_table("carts", column))
 
 
+def _with_time_of_update():
+    column = Column("updated_at", sa.DateTime(timezone=True), onupdate=func.now())
+    dto = _dto(("updated_at", datetime | None, None))
+    return Mapping(dto, _table("carts", MetaData(), column))
+
+
 def _with_composite():
     table = _own_table("carts", Column("x", Integer), Column("y", Integer))
     point = make_dataclass("Point", ["x", "y"], frozen=True)
@@ -206,6 +222,7 @@ CARTS = {
     "default": _with_filled_column(default=7),
     "server default": _with_filled_column(server_default="7"),
     "onupdate": _with_filled_column(onupdate=7),
+    "touched": _with_time_of_update(),
     "generated": _with_filled_column(sa.Computed("total * 7", persisted=True)),
     "expression": _with_expression(lambda table: table.c.total * 7),
     "subquery": _with_expression(lambda table: LEDGER_SUM.scalar_subquery()),

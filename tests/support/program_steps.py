@@ -7,7 +7,18 @@ from functools import cache
 import sqlalchemy as sa
 
 from tests.support.own_sql import Bug, Refused
-from tests.support.program_model import CLERK, Invoice, Receipt, carts, ledger, receipts, trail
+from tests.support.program_model import (
+    CLERK,
+    Invoice,
+    Receipt,
+    carts,
+    categories,
+    history,
+    ledger,
+    points,
+    receipts,
+    trail,
+)
 
 BERLIN_NIGHT = datetime(2027, 3, 1, 0, 30, tzinfo=timezone(timedelta(hours=1)))
 NAIVE_NOON = datetime(2027, 3, 1, 12)
@@ -78,6 +89,50 @@ POLICY = f"""
     ALTER TABLE receipts ENABLE ROW LEVEL SECURITY;
     CREATE POLICY reached ON receipts USING (id <= ({SUM_SQL})) WITH CHECK (true)
 """
+POINTS = "CREATE TABLE points (amount integer)"
+TENANT = "CREATE SCHEMA tenant; CREATE TABLE tenant.ledger (LIKE ledger)"
+ENTERS_TENANT = function(
+    "enter_tenant()", "SET LOCAL search_path = tenant, public; RETURN 1", "VOLATILE"
+)
+# The sum of the postings must not be negative at a commit.
+NO_OVERDRAFT = """
+    CREATE TABLE postings (amount integer);
+    CREATE FUNCTION forbids() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        IF (SELECT sum(amount) FROM postings) < 0 THEN RAISE 'overdraft'; END IF; RETURN NULL;
+    END $$;
+    CREATE CONSTRAINT TRIGGER forbids AFTER INSERT ON postings DEFERRABLE INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION forbids()
+"""
+DEPOSITS_ARE_POSTED = [
+    "CREATE TABLE deposits (amount integer)",
+    trigger("AFTER INSERT ON deposits", "INSERT INTO postings VALUES (NEW.amount)", "posts"),
+]
+CARTS_HAVE_HISTORY = trigger(
+    "AFTER UPDATE ON carts",
+    "INSERT INTO history SELECT 'cart ' || NEW.id, NEW.total WHERE NEW.version <> OLD.version",
+    "writes_history",
+)
+CATEGORIES_HAVE_SLUGS = [
+    "CREATE TABLE categories (name integer, slug integer UNIQUE)",
+    redefine("carts.seat", "REFERENCES categories (slug) ON UPDATE CASCADE"),
+    trigger("BEFORE UPDATE ON categories", "NEW.slug := NEW.name", "sets_slug"),
+]
+RENAME_CATEGORIES = categories.update().values(name=categories.c.name + 10)
+DRAW_NUMBER = (
+    receipts.update()
+    .where(receipts.c.id == 2)
+    .values(amount=receipts.c.amount + 1)
+    .returning(receipts.c.amount)
+)
+
+
+def history_table(default="now()"):
+    head = "CREATE TABLE history (owner text, note integer, stamp"
+    return {"sqlite": f"{head} text)", "postgresql": f"{head} timestamptz DEFAULT {default})"}
+
+
+def stamped_lines(default="now()"):
+    return f"ALTER TABLE cart_lines ADD stamp timestamptz DEFAULT {default}"
 
 
 class Step:
@@ -280,6 +335,87 @@ def in_savepoint(scope, *steps):
 # The worker's sessions refuse a table with a policy, unless a project asks for policies.
 APPLY_POLICIES = execute(sa.text("SET LOCAL row_security = on"))
 IN_TOKYO = execute(sa.text("SET LOCAL TIME ZONE 'Asia/Tokyo'"))
+WAYS_TO_TENANT = {
+    "SET LOCAL": execute(sa.text("SET LOCAL search_path = tenant, public")),
+    "set_config": execute(sa.select(sa.func.set_config("search_path", "tenant, public", True))),
+    "a stored function": execute(sa.select(sa.func.enter_tenant())),
+}
+
+
+# Other connections
+
+
+@step
+def ask_other_engine(scope, query):
+    with scope.runner.other_engine.connect() as connection:
+        return connection.scalar(query) or 0
+
+
+@step
+def add_point(scope):
+    with scope.runner.points_engine.begin() as connection:
+        connection.execute(points.insert().values(amount=scope.command.number))
+
+
+# Time
+
+
+def _history_of(scope):
+    plan = scope.runner.plans[scope.command.number]
+    return {"owner": f"{plan.kind} {plan.id}", "note": scope.command.number}
+
+
+@step
+def record_handlers_time(scope):
+    """All commands have one owner here, because `now` rises across aggregates."""
+    scope.unit.insert(history, _history_of(scope) | {"owner": "all", "stamp": scope.handler.now})
+
+
+@step
+def record_time(scope, expression):
+    scope.unit.session.execute(history.insert().values(**_history_of(scope), stamp=expression))
+
+
+@step
+def record_default_time(scope):
+    scope.unit.insert(history, _history_of(scope))
+
+
+@step
+def record_default_time_by_statement(scope):
+    scope.unit.session.execute(history.insert().values(_history_of(scope)))
+
+
+# The handler's attributes
+
+
+@step
+def show_given(scope):
+    return str(list(scope.handler.given))
+
+
+@step
+def count_in_handler(scope):
+    scope.handler.count += 1
+    return scope.handler.count
+
+
+@step
+def collect_in_list(scope):
+    scope.handler.lines.append(scope.command.number)
+    return len(scope.handler.lines)
+
+
+@step
+def collect_in_dict(scope):
+    scope.handler.prices[scope.command.number] = 1
+    return len(scope.handler.prices)
+
+
+@step
+def collect_in_set(scope):
+    scope.handler.names.add(scope.command.number)
+    return len(scope.handler.names)
 
 
 # ORM objects

@@ -8,16 +8,17 @@ from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import closing
 from contextvars import ContextVar, copy_context
-from dataclasses import dataclass, field, make_dataclass
+from dataclasses import dataclass, field, make_dataclass, replace
 from datetime import datetime
-from functools import cache
+from functools import cache, cached_property
 from types import ModuleType
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
-from sqlalchemy import create_engine, inspect, select
+from sqlalchemy import create_engine, event, inspect, select
 from sqlalchemy.schema import CreateTable
+from structlog.testing import capture_logs
 
 from domain import AggregateRoot, Command, CommandHandler, handles
 from persistence import UnitOfWork
@@ -28,7 +29,7 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.messages import message
 from tests.support.postgresql import WORKER, as_worker
-from tests.support.program_model import CARTS, KIOSK, KIOSKS, metadata
+from tests.support.program_model import CARTS, KIOSK, KIOSKS, metadata, points
 from tests.support.statement_cache import share_compiled
 from worker import Aggregate, Service, ServiceHandler
 from worker.amqp.intake import Delivery
@@ -54,6 +55,10 @@ class Plan:
     def __init__(self, kind, id, *steps, listener=(), after_handle=(), type=None):
         self.kind, self.id, self.type = kind, id, type
         self.steps, self.listener, self.after_handle = steps, listener, after_handle
+
+    def beginning_with(self, step):
+        options = {"listener": self.listener, "after_handle": self.after_handle, "type": self.type}
+        return Plan(self.kind, self.id, step, *self.steps, **options)
 
     def __repr__(self):
         parts = [*map(repr, self.steps), f"id={self.id}", f"type={self.type}"]
@@ -87,6 +92,8 @@ class Program:
         earlier: A batch that comes first.
         migration: SQL that runs between the two batches.
         later: A batch that comes last.
+        dependencies: The steps of the factory of the cart's handler. `given` has their values.
+        constructor: The steps of that handler's constructor.
     """
 
     batch: Sequence[Plan]
@@ -97,6 +104,8 @@ class Program:
     migration: Sequence[Any] = ()
     harmless_triggers: tuple[str, ...] = ()
     later: Sequence[Plan] = ()
+    dependencies: Sequence[Any] = ()
+    constructor: Sequence[Any] = ()
 
     @property
     def has_service(self):
@@ -104,7 +113,8 @@ class Program:
 
     def __str__(self):
         lines = [f"mapping: {self.mapping}"]
-        for name in ("schema", "factory", "earlier", "migration", "batch", "later"):
+        project = "schema", "harmless_triggers", "factory", "dependencies", "constructor"
+        for name in (*project, "earlier", "migration", "batch", "later"):
             lines += [f"{name}: {each}" for each in getattr(self, name)]
         return "\n".join(lines)
 
@@ -116,6 +126,7 @@ class Result:
     Attributes:
         outcomes: For each command, the list of the values that its steps have returned, or its
             status if there are none or it was not applied.
+        tables: The rows. A column `stamp` has the rank of its time among those of its owner.
     """
 
     outcomes: list[Any]
@@ -124,7 +135,7 @@ class Result:
     failures: list[str] = field(compare=False)
 
     def column(self, name):
-        table, column = name.split(".")
+        table, column = name.rsplit(".", 1)
         return [row[column] for row in self.tables[table]]
 
 
@@ -139,6 +150,7 @@ class Scope:
     event: Any = None
     ending: str = "saved"
     seen: list[Any] = field(default_factory=list)
+    handler: Any = None
 
     def run(self, steps):
         for step in steps:
@@ -171,9 +183,12 @@ def _build_entry(kind, mapping_name=None):
             at: datetime | None
 
     class Base(CommandHandler[Root]):
-        def __init__(self, repository, unit):
+        def __init__(self, repository, unit, given):
             super().__init__(repository)
-            self.unit = unit
+            self.unit, self.given = unit, given
+            self.count, self.lines, self.prices, self.names = 0, [], {}, set()
+            if kind == "cart" and (runner := _RUNNER.get()):
+                Scope(runner, unit, handler=self).run(runner.program.constructor)
 
         def use(self, command):
             runner = _RUNNER.get()
@@ -181,7 +196,8 @@ def _build_entry(kind, mapping_name=None):
             root = self.repository.find(plan.id) or Root(mapping.dto(plan.id))
             dto = root.dto
             dto.total += 1
-            scope = runner.scopes[command.number] = Scope(runner, self.unit, command, dto)
+            scope = Scope(runner, self.unit, command, dto, handler=self)
+            runner.scopes[command.number] = scope
             scope.run(plan.steps)
             if scope.ending == "unchanged":
                 return self.unchanged()
@@ -193,6 +209,12 @@ def _build_entry(kind, mapping_name=None):
             runner = _RUNNER.get()
             runner.scopes[command.number].run(runner.plans[command.number].after_handle)
             return events
+
+    def create_dependencies(unit, _):
+        scope = Scope(_RUNNER.get(), unit)
+        if scope.runner and kind == "cart":
+            scope.run(scope.runner.program.dependencies)
+        return {"unit": unit, "given": tuple(scope.seen)}
 
     def create_listener(unit):
         runner = _RUNNER.get()  # There is none yet when `compose` calls the factories.
@@ -220,7 +242,7 @@ def _build_entry(kind, mapping_name=None):
         keys=(f"{kind}_id",),
         removable=True,
         listeners=(create_listener,),
-        dependencies=lambda unit, _: {"unit": unit},
+        dependencies=create_dependencies,
     )
 
 
@@ -319,11 +341,16 @@ class ProgramSchema:
         content = {}
         for name in (*self._tables(), removed.name):
             found = self._connection.exec_driver_sql(f"SELECT * FROM {name}").mappings()
-            content[name] = sorted(map(dict, found), key=repr)
+            content[name] = sorted(_rank_stamps(list(map(dict, found))), key=repr)
             for row in content[name]:
                 if isinstance(row.get("tags"), str):
                     row["tags"] = json.loads(row["tags"])
         return content
+
+    def count_committed_commands(self):
+        """Count by the bare driver, which the component does not notice."""
+        driver = self._connection.connection.driver_connection
+        return driver.execute(f"SELECT count(*) FROM {inbox.name}").fetchall()[0][0]
 
     def close(self):
         self._drop()
@@ -333,7 +360,11 @@ class ProgramSchema:
         self._engine.dispose()
 
     def _tables(self):
-        return sorted(set(inspect(self._connection).get_table_names()) - self._migrated)
+        inspector = inspect(self._connection)
+        names = sorted(set(inspector.get_table_names()) - self._migrated)
+        if self._is_postgresql:
+            names += [f"tenant.{name}" for name in inspector.get_table_names("tenant")]
+        return names
 
     def _drop(self):
         if self._is_postgresql:
@@ -346,6 +377,19 @@ class ProgramSchema:
         driver = self._connection.connection.driver_connection
         execute = driver.execute if self._is_postgresql else driver.executescript
         execute(script)
+
+
+def _rank_stamps(rows):
+    """Replace times by their order. Different aggregates may have the same time in a batch."""
+
+    def owner_of(row):
+        return row.get("owner", row.get("cart_id"))
+
+    def rank(row):
+        stamps = {other["stamp"] for other in rows if owner_of(other) == owner_of(row)}
+        return sorted(stamps).index(row["stamp"])
+
+    return [row | {"stamp": rank(row)} if "stamp" in row else row for row in rows]
 
 
 class Runner:
@@ -361,6 +405,21 @@ class Runner:
         if not database.is_postgresql:
             turn_off_fsync(self.database)
         self.schema = ProgramSchema(database.url)
+        self._engines = []
+
+    @cached_property
+    def other_engine(self):
+        """An engine of the application for the component's database."""
+        return self._create_engine(self.database.url)
+
+    @cached_property
+    def points_engine(self):
+        """An engine that can write `points` during a batch. On SQLite, that takes another file."""
+        if self.database.is_postgresql:
+            return self.other_engine
+        engine = self._create_engine(f"{self.database.url}.points")
+        event.listen(engine, "connect", _prepare_points)
+        return engine
 
     def in_batches(self, program):
         """Run a program whose schema was created."""
@@ -371,8 +430,14 @@ class Runner:
         return copy_context().run(self._run, program, self._apply_each)
 
     def close(self):
+        for engine in self._engines:
+            engine.dispose()
         self.database.dispose()
         self.schema.close()
+
+    def _create_engine(self, url):
+        self._engines.append(create_engine(url))
+        return self._engines[-1]
 
     def _run(self, program, apply):
         self._component = _build_component(
@@ -381,6 +446,7 @@ class Runner:
         self._component.database = self.database
         self.cart_entry = _build_entry("cart", program.mapping)
         _RUNNER.set(self)
+        self.program = program
         self.plans = [*program.earlier, *program.batch, *program.later]
         self.factory, self.scopes, self.kept = program.factory, {}, {}
         self.schema.reset_rows()
@@ -392,7 +458,15 @@ class Runner:
         apply(deliveries[len(program.earlier) : later_start])
         apply(deliveries[later_start:])
         failures = [row["reason"] for row in rows(self.database, dead_letters)]
-        return Result(list(self._outcomes()), list(self._events()), self.schema.read(), failures)
+        tables = self.schema.read()
+        if points.name in tables and not self.database.is_postgresql:
+            tables[points.name] = self._take_points()
+        return Result(list(self._outcomes()), list(self._events()), tables, failures)
+
+    def _take_points(self):
+        with self.points_engine.begin() as connection:
+            found = connection.execute(points.delete().returning(points)).mappings()
+            return sorted(map(dict, found), key=repr)
 
     def _start_consumer(self):
         sizer = BatchSizer(1000, 10)
@@ -421,6 +495,10 @@ class Runner:
             body = json.loads(row["body"])
             del body["event_id"], body["timestamp"]
             yield row["type"], row["headers"].get("aggregate-version"), body
+
+
+def _prepare_points(driver, _):
+    driver.executescript("PRAGMA synchronous = OFF; CREATE TABLE IF NOT EXISTS points (amount)")
 
 
 def _deliveries(plans):
@@ -452,6 +530,43 @@ def check(database, program, outcomes=None, stored=None):
             assert found == (outcomes, stored), f"{run.__name__}: {found} {result.failures}"
             results.append(result)
     assert results[0] == results[1], f"one by one: {results[0]}\nin batches: {results[1]}"
+
+
+@dataclass
+class Observation:
+    """How a program has run in batches.
+
+    Attributes:
+        commits: For each command after the earlier ones, the number of its transaction, from 0.
+    """
+
+    result: Result
+    commits: list[int]
+    logs: list[dict[str, Any]]
+
+    def lines(self, event):
+        return [line for line in self.logs if line["event"] == event]
+
+
+def observe_commits(database, program):
+    """Run a program in batches, and see which of its commands commit together."""
+    committed_counts = {}
+
+    def count(scope):
+        committed_counts[scope.command.number] = scope.runner.schema.count_committed_commands()
+
+    def counting(plans):
+        return [plan.beginning_with(count) for plan in plans]
+
+    program = replace(
+        program,
+        **{name: counting(getattr(program, name)) for name in ("earlier", "batch", "later")},
+    )
+    with closing(Runner(database)) as runner, capture_logs() as logs:
+        runner.schema.create(program)
+        result = runner.in_batches(program)
+    counts = [count for _, count in sorted(committed_counts.items())][len(program.earlier) :]
+    return Observation(result, list(map(sorted(set(counts)).index, counts)), logs)
 
 
 def cases(names, *, both=None, either=None, postgresql=None):

@@ -27,7 +27,10 @@ from tests.support.program_model import (
     Item,
     Receipt,
     carts,
+    categories,
+    deposits,
     ledger,
+    postings,
     receipts,
     visits,
 )
@@ -36,28 +39,44 @@ from tests.support.program_steps import (
     BERLIN_NIGHT,
     CARTS_ARE_AUDITED,
     CARTS_ARE_NUMBERED,
+    CARTS_HAVE_HISTORY,
+    CATEGORIES_HAVE_SLUGS,
+    DEPOSITS_ARE_POSTED,
     DOUBLE,
     DOUBLE_SQL,
+    DRAW_NUMBER,
+    ENTERS_TENANT,
     IN_TOKYO,
     LEDGER_IS_AUDITED,
     NAIVE_NOON,
+    NO_OVERDRAFT,
+    POINTS,
     POLICY,
     RAISE_AMOUNTS,
+    RENAME_CATEGORIES,
     SUM_SQL,
+    TENANT,
     UNIQUE_SEAT,
     VIEW_OF_CARTS,
     VIEW_OF_LEDGER,
+    WAYS_TO_TENANT,
     Step,
     add,
     add_line,
     add_parcel,
+    add_point,
     add_tags,
     ask,
+    ask_other_engine,
     ask_sum,
     assign,
     audit_flushes,
     audit_of,
     change_unsaved_cart,
+    collect_in_dict,
+    collect_in_list,
+    collect_in_set,
+    count_in_handler,
     count_items,
     crash,
     delete,
@@ -68,18 +87,25 @@ from tests.support.program_steps import (
     flush,
     flush_and_expire,
     function,
+    history_table,
     in_savepoint,
     insert,
     insert_by_statement,
     insert_tags,
     postpone,
     raise_receipt,
+    record_default_time,
+    record_default_time_by_statement,
+    record_handlers_time,
+    record_time,
     redefine,
     reject,
     remove,
     require,
     set_clerk,
     show,
+    show_given,
+    stamped_lines,
     tag,
     tag_parcels,
     take_parcels_of_cart,
@@ -115,11 +141,17 @@ class Danger:
     mappings: Sequence[str] = ()
     factory: Sequence[Step] = ()
     beside: Sequence[Step] = ()
+    dependencies: Sequence[Step] = ()
+    harmless_triggers: Sequence[str] = ()
 
 
 def adding(cls, **values):
     """Return the ways to add a row."""
     return [way(cls, **values) for way in (insert, insert_by_statement, add)]
+
+
+def adding_amounts(table):
+    return [way(table, amount=each) for way in (insert, insert_by_statement) for each in (-70, 20)]
 
 
 codes = Table("codes", MetaData(), Column("code", Integer), Column("note", Integer))
@@ -129,6 +161,7 @@ LINES = [add_line("tea"), add_line("cake"), add_line("bun"), drop_line("tea")]
 PARCELS = [add_parcel(7), add_parcel(8), drop_parcel(7), tag_parcels("a")]
 READ_RECEIPTS = ask(select(func.sum(receipts.c.id * receipts.c.amount)))
 HARMLESS = [*ENTRY, ask(LEDGER_SUM), READ_RECEIPTS, execute(RAISE_AMOUNTS), tag("a"), show("seat")]
+HISTORY = history_table()
 
 SERVICE_STEPS = [*ENTRY, ask(LEDGER_SUM), ask(CARTS_SUM), execute(DOUBLE), READ_RECEIPTS]
 
@@ -261,6 +294,29 @@ def portable_dangers(new_id, cart_id):
             mappings=["plain", "clerk"],
             beside=[insert(visits)],
         ),
+        "read by another connection": Danger(
+            [ask_other_engine(CARTS_SUM), ask_other_engine(LEDGER_SUM)], beside=ENTRY
+        ),
+        "write by another connection": Danger(
+            [add_point()], [POINTS], beside=[*ENTRY, in_savepoint(ENTRY[1]), reject()]
+        ),
+        "time of the handler": Danger([record_handlers_time()], [HISTORY]),
+        "named trigger that reads": Danger(
+            [insert(visits, clerk=1)],
+            [trigger("AFTER INSERT ON visits", f"INSERT INTO trail {SUM_SQL}", "copies_sum")],
+            harmless_triggers=["copies_sum"],
+        ),
+        "state of the handler": Danger(
+            [count_in_handler(), collect_in_list(), collect_in_dict(), collect_in_set()]
+        ),
+        "factory that writes": Danger([show_given()], dependencies=[ask(DRAW_NUMBER)]),
+        "factory that reads rows": Danger(
+            [show_given()], dependencies=[ask(LEDGER_SUM)], beside=ENTRY
+        ),
+        "factory that reads carts": Danger([show_given()], dependencies=[ask(CARTS_SUM)]),
+        "factory with another connection": Danger(
+            [show_given()], dependencies=[ask_other_engine(CARTS_SUM)]
+        ),
     }
 
 
@@ -298,6 +354,45 @@ POSTGRESQL_DANGERS = {
         [assign(seat=1)], [redefine("carts.seat", "", "numeric(9, 1)")], beside=[show("seat")]
     ),
     "policy": Danger([READ_RECEIPTS], [POLICY], factory=[APPLY_POLICIES]),
+    "setting": Danger(
+        [WAYS_TO_TENANT["SET LOCAL"], WAYS_TO_TENANT["set_config"]], [TENANT], beside=ENTRY
+    ),
+    "setting in a function": Danger(
+        [WAYS_TO_TENANT["a stored function"]], [TENANT, ENTERS_TENANT], beside=ENTRY
+    ),
+    "time in a statement": Danger(
+        [record_time(func.now()), record_time(func.current_timestamp())], [HISTORY]
+    ),
+    "time as default": Danger(
+        [record_default_time(), record_default_time_by_statement()], [HISTORY]
+    ),
+    "time of child rows": Danger(
+        [show("total")], [stamped_lines()], mappings=WITH_LINES, beside=LINES[:3]
+    ),
+    "time in a trigger": Danger([show("total")], [HISTORY, CARTS_HAVE_HISTORY]),
+    "deferred trigger": Danger(
+        adding_amounts(postings), [NO_OVERDRAFT], beside=[insert(postings, amount=50)]
+    ),
+    "deferred trigger behind a plain one": Danger(
+        adding_amounts(deposits),
+        [NO_OVERDRAFT, *DEPOSITS_ARE_POSTED],
+        beside=[insert(deposits, amount=50)],
+    ),
+    "named trigger that calls": Danger(
+        [insert(visits, clerk=1)],
+        [
+            function("price_now()"),
+            trigger("BEFORE INSERT ON visits", "NEW.clerk := price_now()", "copies_price"),
+        ],
+        harmless_triggers=["copies_price"],
+    ),
+    "named trigger that changes a key": Danger(
+        [insert_by_statement(categories, name=1, slug=1), execute(RENAME_CATEGORIES)],
+        CATEGORIES_HAVE_SLUGS,
+        mappings=["foreign"],
+        beside=[assign(seat=1), show("seat")],
+        harmless_triggers=["sets_slug"],
+    ),
 }
 
 
@@ -322,8 +417,15 @@ class Generator:
         earlier = [self._plan() for _ in range(self._random.choice([0, 0, 0, 3]))]
         batches = ([self._plan() for _ in range(self._random.randint(6, 9))] for _ in range(100))
         batch = next(filter(self._has_each_danger, batches))
+        schema = self._needed("schema")
         return Program(
-            batch, self._needed("schema"), self._mapping, self._needed("factory"), earlier
+            batch,
+            [each for position, each in enumerate(schema) if each not in schema[:position]],
+            self._mapping,
+            self._needed("factory"),
+            earlier,
+            harmless_triggers=tuple(self._needed("harmless_triggers")),
+            dependencies=self._needed("dependencies"),
         )
 
     def program_with_service(self):
