@@ -1,0 +1,95 @@
+"""Each command of an aggregate sees a later time than the one before it."""
+
+import pytest
+from sqlalchemy import func
+
+from tests.support.databases import on_both
+from tests.support.program_model import history
+from tests.support.program_steps import (
+    CARTS_HAVE_HISTORY,
+    add_line,
+    execute,
+    history_table,
+    insert_by_statement,
+    record_default_time,
+    record_default_time_by_statement,
+    record_handlers_time,
+    record_time,
+    stamped_lines,
+)
+from tests.support.programs import Program, cart, check, kiosk, observe_commits
+
+HISTORY = history_table()
+
+
+@on_both
+def test_the_last_of_three_prices_stays_if_each_must_be_later_by_the_handlers_time(database):
+    def set_price(scope):
+        since = scope.dto.tags[0] if scope.dto.tags else ""
+        now = scope.handler.now.isoformat(timespec="microseconds")
+        if now > since:
+            scope.dto.tags, scope.dto.seat = [now], scope.command.number
+
+    result = observe_commits(database, Program([cart(set_price)] * 3)).result
+    assert result.column("carts.seat") == [2, None]
+
+
+@on_both
+def test_the_handlers_time_rises_across_aggregates_and_stays_within_a_command(database):
+    record = record_handlers_time()
+    batch = [cart(record), kiosk(record, listener=[record]), cart(record, id=2)]
+    check(database, Program(batch, [HISTORY]), stored={"history.stamp": [0, 1, 1, 2]})
+
+
+def test_the_last_of_three_prices_stays_if_each_must_be_later_by_the_databases_time(postgresql):
+    def set_price(note):
+        later = history.update().where(history.c.stamp < func.now())
+        return cart(execute(later.values(note=note, stamp=func.now())), type=0)
+
+    earlier = [kiosk(insert_by_statement(history, owner="tea", note=0), type=1)]
+    program = Program([set_price(note) for note in (1, 2, 3)], [HISTORY], earlier=earlier)
+    check(postgresql, program, stored={"history.note": [3]})
+
+
+@pytest.mark.parametrize(
+    ("steps", "schema"),
+    [
+        ([record_time(func.now())], [HISTORY]),
+        ([record_time(func.current_timestamp())], [HISTORY]),
+        ([record_default_time()], [HISTORY]),
+        ([record_default_time()], [history_table("CURRENT_TIMESTAMP")]),
+        ([record_default_time()], [history_table("statement_timestamp()")]),
+        ([record_default_time_by_statement()], [HISTORY]),
+        ([], [HISTORY, CARTS_HAVE_HISTORY]),
+    ],
+    ids=[
+        "now()",
+        "current_timestamp",
+        "a default",
+        "current_timestamp as default",
+        "statement_timestamp() as default",
+        "a default in a statement",
+        "a trigger",
+    ],
+)
+def test_the_times_in_the_history_of_an_aggregate_rise(postgresql, steps, schema):
+    check(postgresql, Program([cart(*steps)] * 3, schema), stored={"history.stamp": [0, 1, 2]})
+
+
+def test_the_default_times_of_child_rows_rise(postgresql):
+    batch = [cart(add_line(name), type=0) for name in ("a", "b", "c")]
+    program = Program(batch, [stamped_lines()], "lines")
+    check(postgresql, program, stored={"cart_lines.stamp": [0, 1, 2]})
+
+
+def test_a_key_of_id_and_time_refuses_no_command(postgresql):
+    schema = [HISTORY, "ALTER TABLE history ADD PRIMARY KEY (owner, stamp)"]
+    program = Program([cart(record_default_time())] * 3, schema)
+    check(postgresql, program, stored={"history.note": [0, 1, 2]})
+
+
+def test_commands_that_see_the_time_share_a_commit_until_an_aggregate_comes_again(postgresql):
+    record = record_default_time()
+    batch = [cart(record, id=id) for id in (1, 2, 3, 1, 2, 2)]
+    program = Program(batch, [HISTORY], earlier=[cart(record)])
+    assert observe_commits(postgresql, program).commits == [0, 0, 0, 1, 1, 2]
