@@ -30,6 +30,7 @@ from tests.support.component import rows, settings
 from tests.support.messages import message
 from tests.support.postgresql import WORKER, as_worker
 from tests.support.program_model import CARTS, KIOSK, KIOSKS, metadata, points
+from tests.support.program_steps import TENANT
 from tests.support.statement_cache import share_compiled
 from worker import Aggregate, Service, ServiceHandler
 from worker.amqp.intake import Delivery
@@ -301,6 +302,7 @@ class ProgramSchema:
         share_compiled(self._engine)
         self._connection = self._engine.connect()
         self._is_postgresql = self._engine.name == "postgresql"
+        self._has_tenant = False
         self._migrated = set(inspect(self._connection).get_table_names())
         if self._is_postgresql:
             # A role of its own creates all that a program needs, so one statement drops it again.
@@ -326,6 +328,7 @@ class ProgramSchema:
             str(CreateTable(table, if_not_exists=True).compile(self._engine)) for table in tables
         ]
         self.change([*usual, *program.schema])
+        self._has_tenant = TENANT in program.schema
 
     def change(self, statements):
         name = self._engine.name
@@ -360,11 +363,8 @@ class ProgramSchema:
         self._engine.dispose()
 
     def _tables(self):
-        inspector = inspect(self._connection)
-        names = sorted(set(inspector.get_table_names()) - self._migrated)
-        if self._is_postgresql:
-            names += [f"tenant.{name}" for name in inspector.get_table_names("tenant")]
-        return names
+        names = sorted(set(inspect(self._connection).get_table_names()) - self._migrated)
+        return [*names, "tenant.ledger"] if self._has_tenant else names
 
     def _drop(self):
         if self._is_postgresql:

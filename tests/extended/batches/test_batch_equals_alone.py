@@ -123,6 +123,7 @@ from tests.support.programs import (
 
 SEEDS_PER_TEST = 40
 FIRST_DANGEROUS_TYPE = 2
+TYPE_OF_FIRST = 5
 CART_IDS = (1, 1, 1, 2, 3, 3)  # The cart 3 does not exist at first.
 WITH_LINES = ("lines", "foreign lines")
 USUAL_MAPPINGS = ("plain", "plain", "foreign", *WITH_LINES)
@@ -134,6 +135,7 @@ class Danger:
 
     Attributes:
         beside: Steps of the other commands, without which the danger would seldom show.
+        first: The steps of a command for the cart 1, before all others.
     """
 
     steps: Sequence[Step]
@@ -143,6 +145,7 @@ class Danger:
     beside: Sequence[Step] = ()
     dependencies: Sequence[Step] = ()
     harmless_triggers: Sequence[str] = ()
+    first: Sequence[Step] = ()
 
 
 def adding(cls, **values):
@@ -151,7 +154,7 @@ def adding(cls, **values):
 
 
 def adding_amounts(table):
-    return [way(table, amount=each) for way in (insert, insert_by_statement) for each in (-70, 20)]
+    return [way(table, amount=each) for way in (insert, insert_by_statement) for each in (-50, 50)]
 
 
 codes = Table("codes", MetaData(), Column("code", Integer), Column("note", Integer))
@@ -162,6 +165,7 @@ PARCELS = [add_parcel(7), add_parcel(8), drop_parcel(7), tag_parcels("a")]
 READ_RECEIPTS = ask(select(func.sum(receipts.c.id * receipts.c.amount)))
 HARMLESS = [*ENTRY, ask(LEDGER_SUM), READ_RECEIPTS, execute(RAISE_AMOUNTS), tag("a"), show("seat")]
 HISTORY = history_table()
+HANDLER_CHANGES = [count_in_handler(), collect_in_list(), collect_in_dict(), collect_in_set()]
 
 SERVICE_STEPS = [*ENTRY, ask(LEDGER_SUM), ask(CARTS_SUM), execute(DOUBLE), READ_RECEIPTS]
 
@@ -306,9 +310,7 @@ def portable_dangers(new_id, cart_id):
             [trigger("AFTER INSERT ON visits", f"INSERT INTO trail {SUM_SQL}", "copies_sum")],
             harmless_triggers=["copies_sum"],
         ),
-        "state of the handler": Danger(
-            [count_in_handler(), collect_in_list(), collect_in_dict(), collect_in_set()]
-        ),
+        "state of the handler": Danger(HANDLER_CHANGES, beside=HANDLER_CHANGES),
         "factory that writes": Danger([show_given()], dependencies=[ask(DRAW_NUMBER)]),
         "factory that reads rows": Danger(
             [show_given()], dependencies=[ask(LEDGER_SUM)], beside=ENTRY
@@ -364,19 +366,21 @@ POSTGRESQL_DANGERS = {
         [record_time(func.now()), record_time(func.current_timestamp())], [HISTORY]
     ),
     "time as default": Danger(
-        [record_default_time(), record_default_time_by_statement()], [HISTORY]
+        [record_default_time(), record_default_time_by_statement()],
+        [HISTORY],
+        beside=[record_default_time()],
     ),
     "time of child rows": Danger(
         [show("total")], [stamped_lines()], mappings=WITH_LINES, beside=LINES[:3]
     ),
     "time in a trigger": Danger([show("total")], [HISTORY, CARTS_HAVE_HISTORY]),
     "deferred trigger": Danger(
-        adding_amounts(postings), [NO_OVERDRAFT], beside=[insert(postings, amount=50)]
+        adding_amounts(postings), [NO_OVERDRAFT], beside=adding_amounts(postings)
     ),
     "deferred trigger behind a plain one": Danger(
         adding_amounts(deposits),
         [NO_OVERDRAFT, *DEPOSITS_ARE_POSTED],
-        beside=[insert(deposits, amount=50)],
+        beside=adding_amounts(deposits),
     ),
     "named trigger that calls": Danger(
         [insert(visits, clerk=1)],
@@ -387,11 +391,12 @@ POSTGRESQL_DANGERS = {
         harmless_triggers=["copies_price"],
     ),
     "named trigger that changes a key": Danger(
-        [insert_by_statement(categories, name=1, slug=1), execute(RENAME_CATEGORIES)],
+        [execute(RENAME_CATEGORIES)],
         CATEGORIES_HAVE_SLUGS,
         mappings=["foreign"],
-        beside=[assign(seat=1), show("seat")],
+        beside=[show("seat")],
         harmless_triggers=["sets_slug"],
+        first=[insert_by_statement(categories, name=1, slug=1), assign(seat=1)],
     ),
 }
 
@@ -415,6 +420,8 @@ class Generator:
     def program(self):
         # From an earlier batch, the consumer may remember types of commands and facts of tables.
         earlier = [self._plan() for _ in range(self._random.choice([0, 0, 0, 3]))]
+        if first := self._needed("first"):
+            earlier.insert(0, Plan("cart", 1, *first, type=TYPE_OF_FIRST))
         batches = ([self._plan() for _ in range(self._random.randint(6, 9))] for _ in range(100))
         batch = next(filter(self._has_each_danger, batches))
         schema = self._needed("schema")
