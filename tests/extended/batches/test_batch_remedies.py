@@ -27,6 +27,14 @@ QUERY = ask(LEDGER_SUM)
 TEXT = ask(text("SELECT sum(amount) FROM ledger"))
 HISTORY = history_table()
 DEPOSIT = insert(postings, amount=1)
+IMMEDIATE_TRIGGER = """
+    CREATE CONSTRAINT TRIGGER forbids AFTER INSERT ON postings DEFERRABLE INITIALLY IMMEDIATE
+        FOR EACH ROW EXECUTE FUNCTION forbids()
+"""
+LIMITED_TRIGGER = """
+    CREATE OR REPLACE TRIGGER writes_history AFTER UPDATE OF seat ON carts
+        FOR EACH ROW EXECUTE FUNCTION writes_history()
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -38,12 +46,12 @@ def ask_connection(scope):
     return scope.unit.session.connection().scalar(LEDGER_SUM)
 
 
-def mended(before, after, **options):
+def mended(before, after, ids=(1, 1, 1), **options):
     """Return commands of one type: some with a reason, enough without one, and three more."""
     return Program(
         earlier=[cart(*before, type=0)] * 3,
         batch=[cart(*after, type=0)] * COMMANDS_ALONE,
-        later=[cart(*after, type=0)] * 3,
+        later=[cart(*after, id=id, type=0) for id in ids],
         **options,
     )
 
@@ -65,7 +73,17 @@ def assert_shares_again(seen):
             mended([ask(select(func.carts_sum()))], [QUERY], schema=[function("carts_sum()")]),
             "functions",
         ),
-        "a deferred trigger": (
+        "a deferred trigger that becomes immediate": (
+            mended(
+                [DEPOSIT],
+                [DEPOSIT],
+                ids=(1, 2, 3),  # An immediate trigger still sees the time.
+                schema=[NO_OVERDRAFT],
+                migration=["DROP TRIGGER forbids ON postings", IMMEDIATE_TRIGGER],
+            ),
+            "INITIALLY IMMEDIATE",
+        ),
+        "a deferred trigger that is dropped": (
             mended(
                 [DEPOSIT],
                 [DEPOSIT],
@@ -113,14 +131,15 @@ def test_a_type_that_has_committed_alone_shares_again(database, program, remedy)
             ),
             "clock_timestamp()",
         ),
-        "a trigger, and then a listener": (
+        "a trigger that is limited to other columns": (
             mended(
                 [],
-                [record_handlers_time()],
+                [],
+                mapping="foreign",
                 schema=[HISTORY, CARTS_HAVE_HISTORY],
-                migration=["DROP TRIGGER writes_history ON carts"],
+                migration=[LIMITED_TRIGGER],
             ),
-            "",
+            "UPDATE OF",
         ),
     },
 )
@@ -129,7 +148,6 @@ def test_a_type_that_has_seen_the_time_shares_again(database, program, remedy):
     (line,) = seen.lines(TYPE_SEES_TIME)
     assert (line["log_level"], line["command_type"]) == ("info", "cart.Use0")
     assert line["because"]
-    assert line["to_share"]
     assert remedy in line["to_share"]
     assert_shares_again(seen)
 
