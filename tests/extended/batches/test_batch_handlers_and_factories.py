@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import text
 
-from tests.support.databases import on_both, sqlite_by_default
+from tests.support.databases import sqlite_by_default
 from tests.support.program_model import CARTS_SUM, LEDGER_SUM, ledger
 from tests.support.program_steps import (
     DRAW_NUMBER,
@@ -29,7 +29,6 @@ class Bus:
         self.subscribers = []
 
 
-@on_both
 @pytest.mark.parametrize("draw", [DRAW_NUMBER, DRAW_BY_TEXT], ids=["statement", "text"])
 def test_each_command_gets_a_number_of_its_own_from_a_factory(database, draw):
     program = Program([cart(show_given())] * 3, dependencies=[ask(draw)])

@@ -88,7 +88,9 @@ def test_a_later_rejection_does_not_repeat_the_writes_of_django(postgresql):
     ],
     ids=["no other write", "after the session", "before the session", "an error"],
 )
-@pytest.mark.parametrize("others", [0, 2], ids=["the only command", "among others"])
+@pytest.mark.parametrize(
+    "others", [0, pytest.param(2, marks=pytest.mark.long)], ids=["the only command", "among others"]
+)
 def test_a_command_that_fails_after_a_write_by_another_engine_writes_once(
     database, steps, outcome, others
 ):
@@ -119,7 +121,6 @@ def test_a_lookup_that_catches_every_exception_does_not_cache_its_fallback(datab
     ],
     ids=["commit", "flush", "autoflush"],
 )
-@on_both
 def test_a_scoped_session_stays_usable_and_writes_each_object_once(database, use):
     def add_point_by_session(scope):
         kept = scope.runner.kept

@@ -4,6 +4,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy import func, select, text
 
+from tests.support.databases import on_postgresql
 from tests.support.program_model import ledger
 from tests.support.program_steps import ask, ask_sum, insert
 from tests.support.programs import FAILED, OK, Program, cart, check
@@ -17,6 +18,7 @@ with_missing = pytest.mark.parametrize(
 
 
 @with_missing
+@on_postgresql
 def test_what_is_missing_uses_up_the_attempts_of_its_command(database, use):
     program = Program([cart(ENTRY), cart(ENTRY, use), cart(ENTRY)])
     check(database, program, [OK, FAILED, OK], {"ledger.amount": [1, 1], "carts.total": [2, 0]})

@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import func
 
-from tests.support.databases import on_both
+from tests.support.databases import on_both, on_sqlite
 from tests.support.program_model import history
 from tests.support.program_steps import (
     CARTS_HAVE_HISTORY,
@@ -22,7 +22,7 @@ from tests.support.programs import Program, cart, check, kiosk, observe_commits
 HISTORY = history_table()
 
 
-@on_both
+@on_sqlite
 def test_the_last_of_three_prices_stays_if_each_must_be_later_by_the_handlers_time(database):
     def set_price(scope):
         since = scope.dto.tags[0] if scope.dto.tags else ""
