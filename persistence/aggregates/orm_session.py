@@ -17,6 +17,7 @@ from domain.ids import AggregateId
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.own_writes import OwnWrites
+from persistence.aggregates.session_settings import may_change_session
 from persistence.engine import control_statements
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.commit_guard import CommitGuard
@@ -25,7 +26,6 @@ from persistence.engine.errors import StatementRefused, blame_project
 from persistence.engine.refused_values import mark_refusing_column
 from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
-from persistence.held.statements import may_change_session
 
 HeldLocks = set[tuple[type, AggregateId]]
 
@@ -212,8 +212,7 @@ class UnitOfWorkSession(Session):
             execute()
         else:
             self.guard.check_sql(sql)
-            self._note_text(sql, None)
-            self._run_text(sql, execute, cursor)
+            self._run_text(sql, self._as_text(execute, sql, None, cursor), cursor)
             self.use.writes.note_statement_of_driver(sql, cursor.rowcount)
 
     def add(self, instance: object, *arguments: Any, **options: Any) -> None:
@@ -304,7 +303,7 @@ class UnitOfWorkSession(Session):
         if self.delayed.is_writing:
             self.require_active()
         if self._flushing and not savepoint and _is_text_of_hook(context):
-            self._note_text(sql, context.parameters[0])
+            execute = self._as_text(execute, sql, context.parameters[0], context.cursor)
         if self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
@@ -333,10 +332,13 @@ class UnitOfWorkSession(Session):
 
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
         statement = describe(context.compiled)
-        if statement is None or context.compiled.schema_translate_map:
-            self._note_unknown_statement(context)
-        else:
+        if statement and not context.compiled.schema_translate_map:
             self.use.statements.add(statement)
+        elif control_statements.SAVEPOINT_PATTERN.fullmatch(context.statement):
+            self.use.has_savepoint = True
+        elif self._runs_project():
+            parameters = context.parameters[0]
+            execute = self._as_text(execute, context.statement, parameters, context.cursor)
         if statement is None or statement.target:
             self.require_active()
             self.guard.check_sql(context.statement)
@@ -355,17 +357,19 @@ class UnitOfWorkSession(Session):
                 blame_project(error)
             raise
 
-    def _note_unknown_statement(self, context: Any) -> None:
-        sql = context.statement
-        if control_statements.SAVEPOINT_PATTERN.fullmatch(sql):
-            self.use.has_savepoint = True
-        elif self._runs_project():
-            self._note_text(sql, context.parameters[0])
-
-    def _note_text(self, sql: str, parameters: object) -> None:
+    def _as_text(
+        self, execute: Callable[[], None], sql: str, parameters: object, cursor: Any
+    ) -> Callable[[], None]:
+        """Note unknown SQL, and return its execution, after which no setting of it may stay."""
         self.has_run_text = True
-        if self.shared_transaction.is_postgresql and may_change_session(sql, parameters):
-            self.shared_transaction.discard_connection_at_end()
+        transaction = self.shared_transaction
+
+        def execute_and_examine() -> None:
+            execute()
+            if may_change_session(sql, parameters, cursor.connection):
+                transaction.discard_connection_at_end()
+
+        return execute_and_examine if transaction.is_postgresql else execute
 
 
 def _is_text_of_hook(context: Any) -> bool:

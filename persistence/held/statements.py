@@ -175,14 +175,6 @@ def read_settings(sql: str, parameters: Any) -> Settings | None:
     return Settings(names, changes_session=len(names) < len(changes))
 
 
-def may_change_session(sql: str, parameters: Any) -> bool:
-    """Tell whether a text has a setting that is not sure to end with its transaction."""
-    settings = read_settings(sql, parameters)
-    if settings is None:
-        return False
-    return settings.changes_session or len(settings.local_names) < sql.lower().count("set_config")
-
-
 def _with_names_and_flags(sql: str, parameters: Any) -> str:
     """Put those parameters into a text that may be the name of a setting, or a flag."""
     if not parameters or not isinstance(parameters, Mapping | tuple | list):

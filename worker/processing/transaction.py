@@ -253,6 +253,9 @@ class BatchTransaction:
             with other_connections.watching(interrupts=may_be_repeated):
                 yield
         except BaseException as error:  # The project may turn an interruption into anything.
+            if isinstance(error, errors.SmallerBatchRequired):
+                # Single commands confirm no facts, so a remedy in the database would go unseen.
+                self._shared.catalogue.forget()
             if other_connections.has_interrupted or isinstance(error, errors.PersistenceError):
                 self._judge_transaction(items)
             raise
@@ -494,8 +497,9 @@ class BatchTransaction:
     def _teach_forecasts(self, items: MessageBatch) -> None:
         forecasts = self._shared.planner.forecasts
         if self._segmenter is None and self._batch.find_reason_to_commit_alone() is None:
-            for item in items:  # Without a proof, no other verdict was examined.
-                forecasts.count_command(item, [Verdict.COMMITS_ALONE])
+            # These verdicts keep a type from the proof, so it gets another chance after a while.
+            for item in items:
+                forecasts.count_command(item, [Verdict.COMMITS_ALONE, Verdict.SEES_TIME])
         forecasts.note_commit(items, has_room_for_twice=self._meter.has_room_for_twice)
 
     def _report_commit(self, written: Settled) -> None:

@@ -183,9 +183,13 @@ class Catalogue:
             self._read(transaction)
         self._used_names = {}
         if len(self._facts) > _MAX_NAMES:
-            self._facts = {}
-            self._tables = {}
-            self._last_read = None
+            self.forget()
+
+    def forget(self) -> None:
+        """Have all facts read again at their next use."""
+        self._facts = {}
+        self._tables = {}
+        self._last_read = None
 
     def _read(self, transaction: Transaction) -> None:
         if not self._parts:
