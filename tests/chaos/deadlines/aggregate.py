@@ -15,6 +15,7 @@ from domain import (
     InternalCommand,
     handles,
 )
+from tests.chaos.deadlines.journal import JOURNAL
 from worker import Aggregate
 
 
@@ -94,4 +95,4 @@ class OrderHandler(CommandHandler[Order]):
         return self.saved(order, Order.Expired())
 
 
-AGGREGATES = (Aggregate(name="order", handler=OrderHandler),)
+AGGREGATES = (Aggregate(name="order", handler=OrderHandler), JOURNAL)

@@ -5,12 +5,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
+from itertools import zip_longest
 
+from tests.chaos.deadlines.bookkeeper import WRITE, WRITE_COUNT, Entry, read_entries
 from tests.chaos.deadlines.customers import Payment, SentOrder
-from tests.support.foreign import ReceivedMessage
+from tests.support.foreign import ReceivedMessage, SentCommand
 from tests.support.system import System
 
 PLACED, PAID, EXPIRED = "order.Placed", "order.Paid", "order.Expired"
+WRITTEN = "journal.Written"
 
 
 class Harm(Enum):
@@ -23,6 +26,11 @@ class Harm(Enum):
     INCONSISTENT = "orders whose row, events and inbox entries disagree"
     STRAY_MESSAGE = "messages of obsolete deadlines, or otherwise unexpected"
     DEADLINE_NOT_APPLIED = "deadlines that the inbox does not show as applied"
+    SHARED_COMMIT = "commands that had to commit alone, and did not"
+    WRONG_ENTRY = "entries that are lost, doubled or out of order"
+    WRONG_TENANT = "entries with another tenant than their command's"
+    WRONG_COUNT = "entries whose own engine has miscounted the earlier ones"
+    WRONG_TIME = "entries that are not later than the one before"
     ROW_LEFT = "rows left in retries and outbox"
     DEAD_LETTER = "dead letters"
 
@@ -38,6 +46,7 @@ class Records:
         deadlines: The status of each follow-up, by the id of its cause.
         rows_left: The ids of the rows in `retries` and `outbox`.
         dead_letters: The ids of the dead letters.
+        entries: The rows of the journal, in their order.
     """
 
     messages: Sequence[ReceivedMessage]
@@ -46,6 +55,7 @@ class Records:
     deadlines: Mapping[str, object]
     rows_left: Sequence[object] = ()
     dead_letters: Sequence[object] = ()
+    entries: Sequence[Entry] = ()
 
 
 @dataclass(frozen=True)
@@ -54,7 +64,8 @@ class Report:
 
     Attributes:
         states: The number of orders by when they were paid, and by their final state.
-        harm: For each harm that was found, the ids of the orders, messages or rows.
+        harm: For each harm that was found, the ids of the orders, messages or rows, or the
+            positions of the entries.
     """
 
     states: Counter[tuple[Payment, object]]
@@ -73,10 +84,13 @@ def read_records(system: System, messages: Sequence[ReceivedMessage]) -> Records
         deadlines={str(cause_id): status for _, status, cause_id in inbox if cause_id},
         rows_left=[row_id for (row_id,) in rows_left],
         dead_letters=[row_id for (row_id,) in system.query("SELECT id FROM dead_letters")],
+        entries=read_entries(system),
     )
 
 
-def check(orders: Sequence[SentOrder], records: Records) -> Report:
+def check(
+    orders: Sequence[SentOrder], journal_commands: Sequence[SentCommand], records: Records
+) -> Report:
     """Count the final states of the orders, and find every broken promise."""
     harm: defaultdict[Harm, list[object]] = defaultdict(list)
     late_payment_ids = {
@@ -90,7 +104,7 @@ def check(orders: Sequence[SentOrder], records: Records) -> Report:
     for message_id, message in distinct_messages.items():
         if message.type in (PLACED, PAID, EXPIRED):
             events[message.body["order_id"]].append(message)
-        elif message.body["command_id"] not in late_payment_ids:
+        elif message.type != WRITTEN and message.body["command_id"] not in late_payment_ids:
             harm[Harm.STRAY_MESSAGE].append(message_id)
 
     states: Counter[tuple[Payment, object]] = Counter()
@@ -99,6 +113,8 @@ def check(orders: Sequence[SentOrder], records: Records) -> Report:
         states[order.payment, state] += 1
         for found in _find_harm_to_order(order, events[order.id], records):
             harm[found].append(order.id)
+    for found, position in _find_harm_to_journal(journal_commands, records.entries):
+        harm[found].append(position)
     harm[Harm.ROW_LEFT] += records.rows_left
     harm[Harm.DEAD_LETTER] += records.dead_letters
     return Report(states, {found: ids for found, ids in harm.items() if ids})
@@ -130,3 +146,22 @@ def _find_harm_to_order(
     has_payment_ended = order.pay is None or payment_status in ("applied", "rejected")
     if not (has_expected_events and has_expected_row and has_payment_ended):
         yield Harm.INCONSISTENT
+
+
+def _find_harm_to_journal(
+    commands: Sequence[SentCommand], entries: Sequence[Entry]
+) -> Iterator[tuple[Harm, int]]:
+    """Compare the entries with those that one command at a time would have left."""
+    for position, (command, entry) in enumerate(zip_longest(commands, entries)):
+        if command is None or entry is None or entry.command_id != command.command_id:
+            yield Harm.WRONG_ENTRY, position
+            continue
+        # A `Write` only sees the time, so it may share a transaction with the orders.
+        if command.type != WRITE and entry.company != 0:
+            yield Harm.SHARED_COMMIT, position
+        if entry.tenant != command.body.get("tenant"):
+            yield Harm.WRONG_TENANT, position
+        if command.type == WRITE_COUNT and entry.counted != position:
+            yield Harm.WRONG_COUNT, position
+        if position and entry.created_at <= entries[position - 1].created_at:
+            yield Harm.WRONG_TIME, position

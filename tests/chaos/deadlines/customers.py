@@ -10,6 +10,7 @@ from datetime import UTC, datetime, timedelta
 from enum import Enum
 from uuid import uuid4
 
+from tests.chaos.deadlines import bookkeeper
 from tests.support.foreign import ReceivedMessage, Sender, SentCommand, Subscriber
 from tests.support.system import System
 
@@ -18,6 +19,7 @@ MAX_DEADLINE_SECONDS = 6.0
 # A payment around the deadline is sent up to so long before or after it.
 MAX_PAYMENT_OFFSET_SECONDS = 0.5
 POLL_INTERVAL_SECONDS = 0.02
+ORDERS_BETWEEN_JOURNAL_COMMANDS = 20
 
 
 class Payment(Enum):
@@ -87,10 +89,13 @@ class Customers:
 
     Attributes:
         orders: The orders so far, by their ids, which count from 0.
+        journal_commands: The commands for the journal so far. There are none without a journal.
     """
 
-    def __init__(self, system: System, subscriber: Subscriber) -> None:
+    def __init__(self, system: System, subscriber: Subscriber, *, has_journal: bool) -> None:
         self.orders: dict[int, SentOrder] = {}
+        self.journal_commands: list[SentCommand] = []
+        self._has_journal = has_journal
         self._system = system
         self._subscriber = subscriber
         self._sender = system.sender()
@@ -104,6 +109,10 @@ class Customers:
             self.orders[order.id] = order
             pays_later = order.payment is Payment.AROUND_DEADLINE
             commands += [order.place] if pays_later else order.commands
+            if self._has_journal and len(self.orders) % ORDERS_BETWEEN_JOURNAL_COMMANDS == 0:
+                for_journal = bookkeeper.new_commands(tenant=f"tenant {order.id}")
+                self.journal_commands += for_journal
+                commands += for_journal
         self._sender.send_at_once(commands)
         return order_ids
 

@@ -27,9 +27,11 @@ def print_outcome(console: Console, outcome: Outcome) -> None:
 
 
 def _faults_table(outcome: Outcome) -> Table:
-    table = Table("fault", "while", "pending", "due", title="Deadlines stored at each fault")
-    for fault, moment, deadlines in outcome.injections:
-        table.add_row(fault.value, moment.value, str(deadlines.pending), str(deadlines.due))
+    title = "The stored deadlines, and the backlog of the journal, at each fault"
+    table = Table("fault", "while", "pending", "due", "unwritten entries", title=title)
+    for fault, moment, deadlines, unwritten_entry_count in outcome.injections:
+        counts = (deadlines.pending, deadlines.due, unwritten_entry_count)
+        table.add_row(fault.value, moment.value, *map(str, counts))
     return table
 
 

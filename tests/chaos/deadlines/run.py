@@ -8,6 +8,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from tests.chaos.deadlines import bookkeeper
 from tests.chaos.deadlines.checker import Report, check, read_records
 from tests.chaos.deadlines.customers import Customers
 from tests.chaos.order_runs import (
@@ -54,11 +55,12 @@ class StoredDeadlines(NamedTuple):
 
 
 class Injection(NamedTuple):
-    """A fault that has happened, with the deadlines that were stored at that instant."""
+    """A fault that has happened, with the stored deadlines and unwritten entries of its time."""
 
     fault: Fault
     moment: Moment
     deadlines: StoredDeadlines
+    unwritten_entry_count: int
 
 
 @dataclass(frozen=True)
@@ -102,6 +104,7 @@ def run(
         say: Receives a line of progress for each step.
         mutant: The name of a mutant of `tests.chaos.mutants`, to run as the consumers.
         beside: The folder of another release. After each kill, the consumers change their release.
+            The journal then gets no commands, since an older release lets them share a transaction.
 
     Raises:
         AssertionError: A fault has missed its moment, a process has ended by itself, or the
@@ -111,9 +114,10 @@ def run(
     consumer_options = {"AGGREGATES": AGGREGATES_MODULE, "BATCH_SIZE": str(batch_size)}
     consumer_options |= mutant_options(mutant)
     with system_on_private_database(amqp_url) as (system, database):
+        bookkeeper.create_tables(system)
         scene = Scene(system, database, consumer_options, beside)
         subscriber = scene.system.subscriber()
-        customers = Customers(scene.system, subscriber)
+        customers = Customers(scene.system, subscriber, has_journal=beside == ROOT)
         injections = []
         waves = zip(plan.wave_sizes, FAULTS_OF_A_ROUND * plan.rounds, strict=True)
         with customers.paying_around_deadlines():
@@ -121,13 +125,17 @@ def run(
                 order_ids = customers.place(size)
                 say(f"{fault.value} while {moment.value} ({order_ids.stop} orders so far)")
                 scene.wait_for_moment(moment, order_ids)
-                injections.append(scene.inject(fault, moment))
+                injections.append(scene.inject(fault, moment, len(customers.journal_commands)))
                 scene.wait_until_placed(order_ids)
             say("settling")
             orders = list(customers.orders.values())
-            scene.settle([command.command_id for order in orders for command in order.commands])
+            commands = [command for order in orders for command in order.commands]
+            scene.settle([each.command_id for each in commands + customers.journal_commands])
         records = read_records(scene.system, subscriber.all())
-    return Outcome(injections, check(orders, records))
+    if customers.journal_commands:
+        has_met_journal = any(each.unwritten_entry_count for each in injections)
+        assert has_met_journal, "No fault has met a command for the journal."
+    return Outcome(injections, check(orders, customers.journal_commands, records))
 
 
 class Scene:
@@ -160,13 +168,14 @@ class Scene:
                 lambda: count_orders(self.system, order_ids, is_expired), "the first expiry"
             )
 
-    def inject(self, fault: Fault, moment: Moment) -> Injection:
+    def inject(self, fault: Fault, moment: Moment, sent_entry_count: int) -> Injection:
         """Inject a fault, and prove that it has met deadlines in the state that `moment` names."""
         # A frozen consumer begins no statement, so the fault meets the deadlines that are counted.
         self._consumers.signal(signal.SIGSTOP)
         if moment is Moment.FALLING_DUE:
             self._wait_for(lambda: self._count_deadlines().due, "a due deadline for the fault")
         deadlines = self._count_deadlines()
+        unwritten_entry_count = sent_entry_count - self.system.count("entries")
         if moment is Moment.PENDING:
             assert deadlines.pending, f"No deadline was pending for the fault: {fault.value}."
         if fault is Fault.KILL_CONSUMERS:
@@ -175,7 +184,7 @@ class Scene:
         else:
             with crashed(self._database):
                 self._consumers.signal(signal.SIGCONT)
-        return Injection(fault, moment, deadlines)
+        return Injection(fault, moment, deadlines, unwritten_entry_count)
 
     def wait_until_placed(self, order_ids: range) -> None:
         """Wait until the table has all of these orders."""
