@@ -95,10 +95,15 @@ _SELECT_LEDGER = {
     Handler.LEDGER_BY_SESSION: _SELECT_BOOKINGS,
     Handler.LEDGER_AGGREGATE: "SELECT id::text, entity_id::text, amount FROM entries",
 }
+_RUN_ALONE = "commands of this type run alone"
+_COMMIT_ALONE = "commands of this type commit alone"
+_SEE_TIME = "commands of this type see the transaction's time"
 _LONE_TYPES = {
-    Handler.RULE: ["entity.UpdateValue"],
-    Handler.TRIGGER: ["entity.UpdateValue"],
-    **{handler: ["entity.AddValue"] for handler in _WITH_TOTALS},
+    Handler.RULE: [("entity.UpdateValue", _RUN_ALONE)],
+    Handler.TRIGGER: [("entity.UpdateValue", _RUN_ALONE), ("entity.UpdateValue", _SEE_TIME)],
+    Handler.ORM_OBJECTS: [("entity.AddValue", _RUN_ALONE)],
+    Handler.SQL_TEXT: [("entity.AddValue", _COMMIT_ALONE)],
+    Handler.RARE_SQL_TEXT: [("entity.AddValue", _COMMIT_ALONE)],
 }
 
 
@@ -155,12 +160,11 @@ def verify_case(
 
 
 def verify_lone_types(case: HandlerCase, consumer_log: str) -> None:
-    """Raise `NotDone` unless just those commands ran alone that the case is meant to measure."""
-    lines = [
-        each for each in consumer_log.splitlines() if "commands of this type run alone" in each
-    ]
-    types = [json.loads(line)["command_type"] for line in lines]
-    _compare("the types that ran alone", types, _LONE_TYPES.get(case.handler, []))
+    """Raise `NotDone` unless each type took just the slower ways that the case is to measure."""
+    events = (_RUN_ALONE, _COMMIT_ALONE, _SEE_TIME)
+    lines = [line for line in consumer_log.splitlines() if any(each in line for each in events)]
+    ways = [(entry["command_type"], entry["event"]) for entry in map(json.loads, lines)]
+    _compare("the types that shared less", ways, _LONE_TYPES.get(case.handler, []))
 
 
 def _is_rejected(case: HandlerCase, update: Update) -> bool:

@@ -75,14 +75,30 @@ def test_one_command_in_a_hundred_is_of_another_type():
     assert [each.properties.type for each in updates].count("entity.AddValue") == 3
 
 
-def test_just_the_intended_commands_must_have_run_alone():
-    entry = {"event": "commands of this type run alone", "command_type": "entity.UpdateValue"}
-    log = json.dumps(entry)
-    verify_lone_types(HandlerCase(Handler.TRIGGER), log)
-    wrong = {Handler.TRIGGER: "", Handler.LEDGER_AGGREGATE: log, Handler.RARE_SQL_TEXT: log}
-    for handler, wrong_log in wrong.items():
-        with pytest.raises(NotDone, match="ran alone"):
-            verify_lone_types(HandlerCase(handler), wrong_log)
+@pytest.mark.parametrize(
+    ("handler", "command_type", "ways", "wrong_ways"),
+    [
+        (Handler.PLAIN, "entity.UpdateValue", [], ["commit alone"]),
+        (Handler.SQL_TEXT, "entity.AddValue", ["commit alone"], ["run alone"]),
+        (Handler.ORM_OBJECTS, "entity.AddValue", ["run alone"], []),
+        (
+            Handler.TRIGGER,
+            "entity.UpdateValue",
+            ["run alone", "see the transaction's time"],
+            ["run alone"],
+        ),
+    ],
+)
+def test_a_type_must_have_taken_just_the_intended_ways(handler, command_type, ways, wrong_ways):
+    def log_of(ways):
+        events = [f"commands of this type {way}" for way in ways]
+        return "\n".join(
+            json.dumps({"event": each, "command_type": command_type}) for each in events
+        )
+
+    verify_lone_types(HandlerCase(handler), log_of(ways))
+    with pytest.raises(NotDone, match="shared less"):
+        verify_lone_types(HandlerCase(handler), log_of(wrong_ways))
 
 
 def test_a_slow_start_and_end_do_not_count_against_the_peer():
