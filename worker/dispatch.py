@@ -2,8 +2,8 @@
 
 import os
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import AbstractContextManager
 from typing import Any, NoReturn
 
 from domain import CommandHandler, Listener
@@ -14,7 +14,7 @@ from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.repository import ORMRepository
 from persistence.batches.batch import Batch
 from persistence.columns.copies import unshared
-from persistence.engine.errors import LockTimeout, translate_errors_of_our_database
+from persistence.engine.errors import LockTimeout
 from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate
 from worker.definition.entry import AggregateKindAndId, Entry
@@ -43,6 +43,10 @@ class Dispatcher:
     unit of work, since they may work together through that.
 
     A handler that a command has changed is created anew, together with its dependencies.
+
+    Attributes:
+        needs_new_segment: A second call of a factory in this one might add its hooks twice, or get
+            cached dependencies.
     """
 
     def __init__(
@@ -66,7 +70,7 @@ class Dispatcher:
         self._eager_handlers: list[Entry] = []
         self._eager_listeners: list[ListenerFactory] = []
         self._enter_segment()
-        with self._calling_factories():
+        with self._batch.calling_factories():
             self._call_all_factories()
 
     @classmethod
@@ -80,7 +84,9 @@ class Dispatcher:
         self._unit = UnitOfWork(self._batch)
         self._repositories: dict[str, ORMRepository[Any]] = {}
         self._handlers: dict[str, Handler] = {}
-        self._states: dict[str, HandlerState] = {}  # of the handlers that are prepared
+        self._states: dict[str, HandlerState] = {}
+        self._prepared: set[str] = set()
+        self.needs_new_segment = False
         saved_events = self._batch.segment.saved_events
         self._listeners = _Listeners(self._aggregates, self._unit, saved_events)
 
@@ -104,17 +110,12 @@ class Dispatcher:
                 if may_affect_others(request_count):
                     self._eager_listeners.append(factory)
 
-    @contextmanager
-    def _calling_factories(self) -> Iterator[None]:
-        with translate_errors_of_our_database(), self._batch.segment.calling_factories():
-            yield
-
     def begin_segment(self) -> None:
         """Go on with the batch's new segment."""
         self._enter_segment()
         if not (self._eager_handlers or self._eager_listeners):
             return
-        with self._calling_factories():
+        with self._batch.calling_factories():
             for entry in self._eager_handlers:
                 self.handler_of(entry)
             for factory in self._eager_listeners:
@@ -123,23 +124,27 @@ class Dispatcher:
     def prepare(self, command: Command | None) -> None:
         """Create what a command of a batch with several needs, before it begins."""
         aggregate = self._aggregate_by_command.get(type(command)) if command else None
-        if aggregate is None or aggregate.name in self._states:
+        if aggregate is None or aggregate.name in self._prepared:
             return
-        if aggregate.name not in self._aggregates:  # It is an application service.
-            return
-        with self._calling_factories():
-            handler = self.handler_of(aggregate)
-            self._listeners.of_aggregate(aggregate.name)
-        self._states[aggregate.name] = HandlerState(handler)
+        if aggregate.name in self._aggregates:  # and no application service
+            with self._batch.calling_factories():
+                self.handler_of(aggregate)
+                self._listeners.of_aggregate(aggregate.name)
+            self._prepared.add(aggregate.name)
 
-    def end_command(self, command: Command | None) -> bool:
-        """Drop a prepared handler if it has changed. Tell whether that needs a new segment."""
-        aggregate = self._aggregate_by_command[type(command)]  # type: ignore[index]  # It has run.
-        if not self._states[aggregate.name].has_changed():
-            return False
-        del self._states[aggregate.name], self._handlers[aggregate.name]
-        # A second call in this one might add its hooks twice, or get cached dependencies.
-        return aggregate in self._eager_handlers
+    def prepare_for_sharing(self, command: Command | None) -> None:
+        """Do the same, and note the state of its handler for `drop_handler_if_changed`."""
+        aggregate = self._aggregate_by_command.get(type(command)) if command else None
+        if aggregate and aggregate.name not in self._states and aggregate.name in self._aggregates:
+            self.prepare(command)
+            self._states[aggregate.name] = HandlerState(self._handlers[aggregate.name])
+
+    def drop_handler_if_changed(self, command: Command) -> None:
+        aggregate = self._aggregate_by_command[type(command)]
+        if self._states[aggregate.name].has_changed():
+            del self._states[aggregate.name], self._handlers[aggregate.name]
+            self._prepared.remove(aggregate.name)
+            self.needs_new_segment |= aggregate in self._eager_handlers
 
     def aggregates_of(self, command: Command | None) -> Iterable[AggregateKindAndId]:
         """Return the kind and id of each aggregate that a command names."""

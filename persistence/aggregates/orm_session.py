@@ -303,11 +303,11 @@ class UnitOfWorkSession(Session):
         if self.delayed.is_writing:
             self.require_active()
         if self._flushing and not savepoint and _is_text_of_hook(context):
-            execute = self._as_text(execute, sql, context.parameters[0], context.cursor)
+            execute = self._as_text(execute, sql, _parameters_of(context), context.cursor)
         if self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
-            self._run_statement_of_project(context, execute)
+            self._run_statement_of_project(sql, context, execute)
         if savepoint and savepoint["release"]:
             self.delayed.note_release(savepoint["name"].lower())
         elif savepoint:
@@ -330,22 +330,23 @@ class UnitOfWorkSession(Session):
         else:
             self.use.writes.run(execute, cursor)
 
-    def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
+    def _run_statement_of_project(
+        self, sql: str, context: Any, execute: Callable[[], None]
+    ) -> None:
         statement = describe(context.compiled)
         if statement and not context.compiled.schema_translate_map:
             self.use.statements.add(statement)
-        elif control_statements.SAVEPOINT_PATTERN.fullmatch(context.statement):
+        elif control_statements.SAVEPOINT_PATTERN.fullmatch(sql):
             self.use.has_savepoint = True
         elif self._runs_project():
-            parameters = context.parameters[0]
-            execute = self._as_text(execute, context.statement, parameters, context.cursor)
+            execute = self._as_text(execute, sql, _parameters_of(context), context.cursor)
         if statement is None or statement.target:
             self.require_active()
-            self.guard.check_sql(context.statement)
+            self.guard.check_sql(sql)
             self.delayed.before_write()
             self._has_run_write = True
             if not self._flushing:  # A flush also writes aggregates.
-                execute = partial(self._run_text, context.statement, execute, context.cursor)
+                execute = partial(self._run_text, sql, execute, context.cursor)
         else:
             self.delayed.before_read(context.compiled.string)
             self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)
@@ -370,6 +371,10 @@ class UnitOfWorkSession(Session):
                 transaction.discard_connection_at_end()
 
         return execute_and_examine if transaction.is_postgresql else execute
+
+
+def _parameters_of(context: Any) -> object:
+    return getattr(context, "parameters", [None])[0]  # The context of a `Sequence` has none.
 
 
 def _is_text_of_hook(context: Any) -> bool:

@@ -1,7 +1,7 @@
 """A batch: one transaction for many commands, with its locks, inbox, outbox and commit."""
 
-from collections.abc import Callable, Iterable, Mapping
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Self
@@ -161,6 +161,15 @@ class Batch(AbstractContextManager["Batch"]):
         self._has_command_time = True
         return self._command_time
 
+    @contextmanager
+    def calling_factories(self) -> Iterator[None]:
+        """Enclose the calls of factories and of handlers' constructors, before a command."""
+        self.advance_time()
+        self.segment.begin_factories()
+        with errors.translate_errors_of_our_database():
+            yield
+        self.segment.end_factories(have_read_time=self._has_command_time)
+
     def command_context(self) -> CommandContext:
         """Return the context of the running command, or raise `NoRunningCommand`."""
         build_context = self.segment.build_context
@@ -186,6 +195,8 @@ class Batch(AbstractContextManager["Batch"]):
 
     def find_reason_to_commit_alone(self) -> Doubt | None:
         """Return what the project has done that shows without a proof."""
+        if self.other_connections.may_have_written:
+            return doubts.OTHER_WRITE
         if self.other_connections.are_used:
             return doubts.OTHER_CONNECTION
         return self.segment.find_reason_to_commit_alone()

@@ -37,6 +37,7 @@ from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_error_if_from_our_database, translate_write_errors
+from persistence.engine.statements import Name
 
 _CHANGED_BY_SESSION = (
     "A command that failed or changed nothing may have written through the session. Write only"
@@ -90,6 +91,7 @@ class Segment:
         self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
         self._held_locks: HeldLocks = previous._held_locks if previous else set()
+        self._written_tables: set[Name] = previous._written_tables if previous else set()
         self._earlier_objects: list[InstanceState[Any]] = (
             previous._earlier_objects if previous else []
         )
@@ -99,7 +101,7 @@ class Segment:
         self._proof: Proof | None = None
         self._has_expired_objects = False  # by a rollback. The ORM would load each by itself.
         self._factory_reads = FactoryReads()
-        self._has_writing_factory = False
+        self._has_unshareable_factory = False
         self._runs_project = False  # a command or a factory
         self.command_count = 0
         self.needed_savepoints = False
@@ -116,7 +118,7 @@ class Segment:
         self._is_discarded = False
 
     def require_proofs(self, catalogue: Catalogue) -> None:
-        self._proof = Proof(catalogue, self._transaction, self._factory_reads)
+        self._proof = Proof(catalogue, self._transaction, self._factory_reads, self._written_tables)
 
     def note_locks(self) -> None:
         """Let later segments load the ORM's aggregates without locking them again.
@@ -196,7 +198,7 @@ class Segment:
 
     def find_reason_to_commit_alone(self) -> Doubt | None:
         """Return what the project has done here that may last for the transaction."""
-        if self._has_writing_factory:
+        if self._has_unshareable_factory:
             return doubts.FACTORY
         if self._session is None:
             return None
@@ -219,32 +221,26 @@ class Segment:
 
     # Its factories
 
-    @contextmanager
-    def calling_factories(self) -> Iterator[None]:
-        """Enclose calls of factories before a command, and note what they read and write."""
+    def begin_factories(self) -> None:
+        """Begin to note what factories read and write, before a command."""
         self._forget_previous_command()
         if self._session:
             self._session.begin_command()
-        with self._running_project():
-            yield
-        self._note_factories()
-
-    @contextmanager
-    def _running_project(self) -> Iterator[None]:
         self._runs_project = True
-        try:
-            yield
-        finally:
-            self._runs_project = False
 
-    def _note_factories(self) -> None:
+    def end_factories(self, *, have_read_time: bool) -> None:
+        self._runs_project = False
+        self._has_unshareable_factory |= have_read_time
+        session = self._session
         used_maps = [each for each in self._active_maps if each.touched]
-        statements = self._session.use.statements if self._session else set()
-        self._has_writing_factory |= bool(
+        if session is None and not used_maps:
+            return
+        statements = session.use.statements if session else set()
+        self._has_unshareable_factory |= bool(
             self.find_reason_to_commit_alone()
             or self.has_saved_aggregate
             or any(statement.target for statement in statements)
-            or (self._session and self._session.has_command_written())
+            or (session and session.has_command_written())
         )
         self._factory_reads.statements |= statements
         self._factory_reads.dto_classes |= {each.dto_class for each in used_maps}
@@ -388,6 +384,14 @@ class Segment:
             self._follow_rollback(error)
             if not isinstance(error, _Discarded):
                 raise
+
+    @contextmanager
+    def _running_project(self) -> Iterator[None]:
+        self._runs_project = True
+        try:
+            yield
+        finally:
+            self._runs_project = False
 
     def _write_command(self) -> None:
         self.session.require_active()

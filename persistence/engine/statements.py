@@ -125,6 +125,11 @@ def is_expression(value: object) -> bool:
     return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")
 
 
+def names_time(sql: str) -> bool:
+    """Tell whether a text reads the time of the transaction."""
+    return _TIME_PATTERN.search(sql) is not None
+
+
 def is_known_function(name: str) -> bool:
     """Tell whether a word before a parenthesis is a harmless function, or a keyword."""
     return name.upper() in _WORDS_OF_READS
@@ -188,7 +193,7 @@ def _describe(compiled: Compiled) -> Statement | None:
     if any(map(_is_text, parts)) or not called <= known or _FURTHER_WRITE_PATTERN.search(sql):
         return None
     columns = {each.name for each in parts if isinstance(each, sa.ColumnClause | sa.Label)}
-    sees_time = _TIME_PATTERN.search(sql) is not None
+    sees_time = names_time(sql)
     if is_read:
         results = statement.column_descriptions if isinstance(statement, sa.Select) else []
         classes = frozenset(each["type"] for each in results if isinstance(each["type"], type))

@@ -63,6 +63,8 @@ class NoteHistory:
         if not _is_same(_items_of(old), _items_of(new)):
             yield lambda: change(find(), old, new)
         if not isinstance(collection, dict):
+            for item in new:
+                self._check_unchanged(item)
             return
         outer_ids = {*outer_ids, id(collection)}
         for name, note in new.items():

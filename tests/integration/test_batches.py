@@ -32,4 +32,4 @@ def test_a_backlog_sells_each_seat_once(hall):
 
     seats = hall.query("SELECT value::int FROM sample_things WHERE value IS NOT NULL ORDER BY 1")
     assert seats == [(number,) for number in range(20)]
-    assert consumer.log().count("commands of this type commit alone") == 1
+    assert consumer.log().count("commands of this type run alone") == 1

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from sqlalchemy import exists, select, text
+from sqlalchemy import column, exists, select, table
 
 from domain import DomainError
 from tests.sample.thing_table import things
@@ -16,7 +16,7 @@ class SeatTaken(DomainError):
 
 
 def guard_seats(unit):
-    closed = unit.session.scalars(text("SELECT seat FROM closed_seats")).all()
+    closed = unit.session.scalars(select(table("closed_seats", column("seat")).c.seat)).all()
 
     def require_free(event):
         seat = getattr(event, "value", None)

@@ -86,6 +86,7 @@ class Batcher:
         waiting_sizer = BatchSizer(settings.batch_size, waiting_seconds)
         self._from_queue = PendingCommands(sizer, slow_command_ids)
         self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
+        self._are_pending_owed = False  # about those of `_from_waiting`
         self._recovering: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
         self._tried = recovery.RecoveryState()
@@ -210,9 +211,10 @@ class Batcher:
     def _take_waiting(self) -> MessageBatch:
         pending = self._from_waiting
         self._processor.lower_crash_counts()  # A count that is left would look like a crash.
-        if self._scheduler.owes_rows and not self._contention.busy_row:
+        if self._scheduler.owes_rows and not (self._contention.busy_row or self._are_pending_owed):
             pending.clear()  # They are still in the table, and may be among the owed rows.
         if not pending:
+            self._are_pending_owed = self._scheduler.owes_rows
             pending.extend(self._read_waiting(pending.sizer.size))
         admission = self._processor.open_admission()
         return pending.next_batch(admission, runs_alone=self._contention.needs_own_batch)
@@ -242,7 +244,7 @@ class Batcher:
             self._adjust_size(batch, result, monotonic() - started_at)
             self._note_commit(batch, result, recovery.after_commit)
         self._contention.note_result(batch, result, monotonic() - started_at)
-        if batch.lock_policy.busy_row and (result or result.skipped_rows):
+        if self._contention.ends_turn_of_busy_row(batch, result):
             batch.source.clear()  # The rest stays in the table, until its next turn.
         return result
 

@@ -30,6 +30,8 @@ from worker.processing.transaction import BatchResult
 # A batch of waiting commands that takes longer than this has probably waited for a lock.
 SLOW_BATCH_SECONDS = 2 * WAITING_COMMAND_BATCH_TARGET_SECONDS
 BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
+# For so long, commands that cannot share a transaction queue for their busy row one after another.
+BUSY_ROW_TURN_SECONDS = 5.0
 
 
 class Contention:
@@ -52,6 +54,7 @@ class Contention:
         self._locks = locks
         self._locked_commands = locked_commands
         self._long_waits = _LongWaits()
+        self._turn_ends_at = 0.0
         self.blocked_duplicates = BlockedDuplicates()
         self.busy_row: BusyRow | None = None
 
@@ -87,6 +90,7 @@ class Contention:
     def choose_busy_row(self) -> BusyRow | None:
         """Return the row whose commands are read next. It takes turns with all other commands."""
         self.busy_row = None if self.busy_row else self._locked_commands.take_busy_row()
+        self._turn_ends_at = monotonic() + BUSY_ROW_TURN_SECONDS
         return self.busy_row
 
     def needs_own_batch(self, item: DecodedMessage) -> bool:
@@ -134,6 +138,13 @@ class Contention:
         busy_row = batch.lock_policy.busy_row
         if busy_row and result and not result.counts[RETRYING]:
             self._locked_commands.note_wait(busy_row, seconds)
+
+    def ends_turn_of_busy_row(self, batch: ChosenBatch, result: BatchResult) -> bool:
+        """Tell whether the other commands that were read for a busy row must wait for its next."""
+        if not (batch.lock_policy.busy_row and (result or result.skipped_rows)):
+            return False
+        has_ended_all = len(result.settled) - result.counts[RETRYING] == len(batch.commands)
+        return not has_ended_all or monotonic() > self._turn_ends_at
 
     # After a failure
 

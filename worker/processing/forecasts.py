@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from math import inf
 from uuid import UUID
 
-from persistence.batches.proof import doubts
 from persistence.batches.proof.doubts import Doubt, Verdict
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage, MessageBatch
@@ -26,15 +25,15 @@ _LOG_EVENTS = {
 
 @dataclass(slots=True)
 class _Forecast:
-    doubt: Doubt
-    commands_left: int
+    commands_left: int = 0
+    needs_savepoint: bool = False
 
 
 class Forecasts:
     """What a consumer has learned from its batches.
 
     Attributes:
-        max_size: The number of commands whose aggregates fit into memory.
+        max_aggregates: How many aggregates fit into memory. Those of one command always must.
     """
 
     def __init__(self, component: Component) -> None:
@@ -43,7 +42,7 @@ class Forecasts:
         self._by_type: dict[str | None, dict[Verdict, _Forecast]] = {}
         self._suspect_ids: set[UUID | None] = set()
         self._logged: set[object] = set()
-        self.max_size = inf
+        self.max_aggregates = inf
 
     # Asking
 
@@ -53,14 +52,14 @@ class Forecasts:
     def commits_alone(self, item: DecodedMessage) -> bool:
         return item.command_id in self._suspect_ids or self.has_verdict(item, Verdict.COMMITS_ALONE)
 
-    def uses_other_connection(self, item: DecodedMessage) -> bool:
+    def needs_savepoint(self, item: DecodedMessage) -> bool:
         forecast = self._by_type.get(item.message.type, {}).get(Verdict.COMMITS_ALONE)
-        return forecast is not None and forecast.doubt is doubts.OTHER_CONNECTION
+        return forecast is not None and forecast.needs_savepoint
 
     def open_admission(self) -> Admission | None:
         """Begin to choose the commands of a transaction. None means that all may share it."""
         verdicts = {verdict for forecasts in self._by_type.values() for verdict in forecasts}
-        if verdicts - {Verdict.RUNS_ALONE} or self._suspect_ids or self.max_size < inf:
+        if verdicts - {Verdict.RUNS_ALONE} or self._suspect_ids or self.max_aggregates < inf:
             return Admission(self, self._component)
         return None
 
@@ -71,7 +70,9 @@ class Forecasts:
             return
         for doubt in found:
             forecasts = self._by_type.setdefault(item.message.type, {})
-            forecasts[doubt.verdict] = _Forecast(doubt, COMMANDS_ALONE)
+            forecast = forecasts.setdefault(doubt.verdict, _Forecast())
+            forecast.commands_left = COMMANDS_ALONE
+            forecast.needs_savepoint |= doubt.needs_savepoint
             if self._is_new((item.message.type, doubt.verdict)):
                 log.info(
                     _LOG_EVENTS[doubt.verdict],
@@ -93,21 +94,29 @@ class Forecasts:
         if self._is_new(doubt):
             log.info("commands commit alone", because=doubt.reason, to_share=doubt.remedy)
 
-    def limit_size(self, command_count: int) -> None:
-        self.max_size = command_count
+    def note_too_large(self, items: MessageBatch) -> None:
+        self.max_aggregates = max(1, min(self.max_aggregates, self._count_aggregates(items)) // 2)
 
     def note_commit(self, items: MessageBatch, *, has_room_for_twice: bool) -> None:
         """Forget the reasons that are old enough. A batch that is repeated still needs them."""
         if self._suspect_ids:
             self._suspect_ids -= {item.command_id for item in items}
-        if has_room_for_twice and len(items) >= self.max_size:
-            self.max_size *= 2
+        is_limited = self.max_aggregates < inf
+        if (
+            is_limited
+            and has_room_for_twice
+            and self._count_aggregates(items) >= self.max_aggregates
+        ):
+            self.max_aggregates *= 2
         for message_type, forecasts in list(self._by_type.items()):
             for verdict, forecast in list(forecasts.items()):
                 if forecast.commands_left <= 0:
                     del forecasts[verdict]
             if not forecasts:
                 del self._by_type[message_type]
+
+    def _count_aggregates(self, items: MessageBatch) -> int:
+        return len({each for item in items for each in _aggregates_of(self._component, item)})
 
     def _is_new(self, subject: object) -> bool:
         is_new = subject not in self._logged
@@ -122,25 +131,32 @@ class Admission:
         self._forecasts = forecasts
         self._component = component
         self._aggregates: set[object] = set()
-        self._count = 0
+        self._has_admitted = False
         self._is_closed = False
 
     def admits(self, item: DecodedMessage) -> bool:
         forecasts = self._forecasts
         commits_alone = forecasts.commits_alone(item)
-        if self._count and (self._is_closed or commits_alone or self._count >= forecasts.max_size):
+        aggregates = _aggregates_of(self._component, item)
+        if self._has_admitted and (
+            self._is_closed or commits_alone or not self._fits(item, aggregates)
+        ):
             return False
-        aggregates = self._aggregates_of(item)
-        is_first = self._aggregates.isdisjoint(aggregates)
-        if not is_first and forecasts.has_verdict(item, Verdict.SEES_TIME):
-            return False
-        self._aggregates.update(aggregates)
-        self._count += 1
+        self._aggregates |= aggregates
+        self._has_admitted = True
         self._is_closed = commits_alone
         return True
 
-    def _aggregates_of(self, item: DecodedMessage) -> list[object]:
-        entry = self._component.aggregate_for(item.command)
-        if entry and item.command:
-            return list(entry.referenced_aggregates(item.command))
-        return [item.row.list_key] if item.row and item.row.list_key else []
+    def _fits(self, item: DecodedMessage, aggregates: set[object]) -> bool:
+        new = aggregates - self._aggregates
+        if new and len(self._aggregates) + len(new) > self._forecasts.max_aggregates:
+            return False
+        return new == aggregates or not self._forecasts.has_verdict(item, Verdict.SEES_TIME)
+
+
+def _aggregates_of(component: Component, item: DecodedMessage) -> set[object]:
+    """Return the aggregates that a command names. Until it is decoded, its wait list stands in."""
+    entry = component.aggregate_for(item.command)
+    if entry and item.command:
+        return set(entry.referenced_aggregates(item.command))
+    return {item.row.list_key} if item.row and item.row.list_key else set()

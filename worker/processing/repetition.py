@@ -10,8 +10,8 @@ is rolled back. That fails no command and counts no attempt. `Planner.run` then 
 | a trigger, a key or the like has changed    | CatalogueChanged        | the new facts          |
 | memory cannot undo a failed command         | LightSavepointsRequired | light savepoints       |
 | a command can notice the shared transaction | SmallerBatchRequired    | fewer commands         |
-| a command would use another connection      | OtherConnectionUsed     | one, in a savepoint    |
-| its aggregates take too much memory         | TooMuchLoaded           | half of its commands   |
+| a command would write by another connection | OtherConnectionUsed     | one, in a savepoint    |
+| its aggregates take too much memory         | TooMuchLoaded           | half as many of them   |
 | something was kept beyond its segment       | SegmentRefused          | one command at a time  |
 | a write of some command may be refused      | SavepointsRequired      | one command at a time  |
 | a write of its only command is refused      | SavepointsRequired      | a full savepoint       |
@@ -61,7 +61,7 @@ def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:  # noq
         case errors.SmallerBatchRequired(size=size):
             return replace(plan, size=size)
         case errors.TooMuchLoaded():
-            return replace(plan, size=plan.size // 2)
+            return plan  # The forecast admits fewer.
         case errors.LightSavepointsRequired() if plan.savepoints is Savepoints.NONE:
             return replace(again, savepoints=Savepoints.LIGHT)
         case errors.UnprovenCommand() | errors.CatalogueChanged() if not plan.runs_all_alone:
@@ -99,7 +99,9 @@ class Planner:
                     raise
                 self._learn(error, items)
                 log.debug(
-                    f"again, with {_way(plan, slower)}", commands=len(items), because=str(error)
+                    f"again, with {_describe_change(plan, slower)}",
+                    commands=len(items),
+                    because=str(error),
                 )
                 plan = slower
 
@@ -113,15 +115,14 @@ class Planner:
         if admission is None or not batch:
             return plan
         plan = replace(plan, size=len(list(takewhile(admission.admits, batch[: plan.size]))))
-        if plan.savepoints is Savepoints.NONE and self.forecasts.uses_other_connection(batch[0]):
-            # Without one, a rejection might repeat the handler, and with it a write there.
+        if plan.savepoints is Savepoints.NONE and self.forecasts.needs_savepoint(batch[0]):
             return replace(plan, savepoints=Savepoints.LIGHT)
         return plan
 
     def _learn(self, error: errors.PersistenceError, items: MessageBatch) -> None:
         match error:
             case errors.TooMuchLoaded():
-                self.forecasts.limit_size(len(items) // 2)
+                self.forecasts.note_too_large(items)
             case errors.SegmentRefused():
                 self.forecasts.note_suspects(items, doubts.KEPT_BEYOND_SEGMENT.about(str(error)))
             case errors.LightSavepointsRequired():
@@ -133,7 +134,7 @@ class Planner:
                 self.forecasts.note_suspects(items, doubts.REFUSED_WRITE)
 
 
-def _way(plan: Plan, slower: Plan) -> str:
+def _describe_change(plan: Plan, slower: Plan) -> str:
     if slower.size < plan.size:
         return "fewer commands"
     return "other segments" if slower.savepoints is plan.savepoints else "savepoints"

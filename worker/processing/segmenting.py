@@ -50,7 +50,6 @@ class Segmenter:
         self._loaded_until = len(items)
         self._load_size = len(items)
         self._is_alone = False  # about the latest command
-        self._ends_segment = False
         self._active = (0, len(items))  # the range of `active_items`
         self._new_events: list[SavedEvent] = []
         self._changed: set[AggregateKindAndId] = set()  # by the events before those
@@ -64,15 +63,19 @@ class Segmenter:
         """Write the segment and begin another, unless the command may join it."""
         item = self._items[position]
         segment = self._batch.segment
+        follows_lone_command = self._is_alone
         self._is_alone = not self._may_share(item)
-        if self._is_alone or self._ends_segment:
+        if self._is_alone or follows_lone_command or self._dispatcher.needs_new_segment:
             self._begin_segment(position)
         elif segment.has_stale and segment.is_stale_for(self._named_by(item)):
             # The next segment may be as short, and would have loaded more in vain.
             self._load_size = position - self._start
             self._begin_segment(position)
         self._active = (position, position + 1)
-        self._dispatcher.prepare(item.command)
+        if self._is_alone:
+            self._dispatcher.prepare(item.command)
+        else:
+            self._dispatcher.prepare_for_sharing(item.command)
         if position >= self._loaded_until:
             self._load_from(position)
 
@@ -86,8 +89,7 @@ class Segmenter:
         segment = self._batch.segment
         self._batch.require_shared_transaction()
         found = segment.take_doubts()
-        if found is None:  # No handler has run.
-            self._ends_segment = self._is_alone
+        if found is None or item.command is None:  # No handler has run.
             return
         self._forecasts.count_command(item, _ALL_VERDICTS)
         if found:
@@ -95,7 +97,8 @@ class Segmenter:
         for doubt in found:
             self._carry_out(doubt, position)
         self._new_events += segment.saved_events
-        self._ends_segment = self._dispatcher.end_command(item.command) or self._is_alone
+        if not self._is_alone:
+            self._dispatcher.drop_handler_if_changed(item.command)
         self._active = (self._start, position + 1)
 
     def _carry_out(self, doubt: Doubt, position: int) -> None:

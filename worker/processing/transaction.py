@@ -234,7 +234,9 @@ class BatchTransaction:
         self._plan = plan
         self._observer = mode.observer
         self._logs_commands = mode.observer is None and log.is_enabled_for(DEBUG)
-        self._meter = LoadMeter(has_limit=plan.size > 1)
+        self._meter = LoadMeter(
+            has_limit=plan.size > 1 and shared.planner.forecasts.max_aggregates > 1
+        )
         self._segmenter: Segmenter | None = None
 
     @contextmanager
@@ -250,7 +252,7 @@ class BatchTransaction:
         other_connections = self._batch.other_connections
         may_be_repeated = len(items) > 1 or self._plan.savepoints is Savepoints.NONE
         try:
-            with other_connections.watching(interrupts=may_be_repeated):
+            with other_connections.watching(stops_writes=may_be_repeated):
                 yield
         except BaseException as error:  # The project may turn an interruption into anything.
             if isinstance(error, errors.SmallerBatchRequired):
@@ -268,10 +270,14 @@ class BatchTransaction:
             return
         for item in self._segmenter.active_items if self._segmenter else items:
             forecasts.note_doubts(item, [doubt])
-        if self._batch.other_connections.has_interrupted:
+        other_connections = self._batch.other_connections
+        if len(items) <= 1 and not other_connections.has_interrupted:
+            return
+        if other_connections.are_used:
+            other_connections.prepare_repetition()
+        if other_connections.has_interrupted:
             raise errors.OtherConnectionUsed(doubt.reason) from None
-        if len(items) > 1:
-            raise errors.SmallerBatchRequired(doubt.reason) from None
+        raise errors.SmallerBatchRequired(doubt.reason) from None
 
     def lock(self, items: MessageBatch) -> Locked:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""

@@ -13,7 +13,7 @@ from persistence.batches.proof.layouts import AggregateTable, layout_of
 from persistence.batches.proof.real_types import Difference
 from persistence.engine import errors
 from persistence.engine.database import Transaction
-from persistence.engine.statements import Name, name_of
+from persistence.engine.statements import Name, Operation, name_of, names_time
 
 DATABASE: Name = (None, "")  # It has the first deferred trigger of any table as its code.
 _MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
@@ -71,6 +71,7 @@ class TableFacts:
         version_triggers: Its triggers that run only if an update does not raise the version.
         has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS` that is trusted.
         untrusted_triggers: The names of those that are not.
+        timed_triggers: Those of the trusted ones that give a new row the time of the transaction.
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.
@@ -91,6 +92,7 @@ class TableFacts:
     version_triggers: list[Fact] = field(default_factory=list)
     has_harmless_trigger: bool = False
     untrusted_triggers: set[str] = field(default_factory=set)
+    timed_triggers: set[str] = field(default_factory=set)
     references: list[Fact] = field(default_factory=list)
     referrers: list[Fact] = field(default_factory=list)
     unique: set[str] = field(default_factory=set)
@@ -249,6 +251,7 @@ class Catalogue:
         trusted = {each for each in named if _is_trusted(each, self._facts[name])}
         table.has_harmless_trigger = bool(trusted)
         table.untrusted_triggers = named - trusted
+        table.timed_triggers = trusted & _find_timed_triggers(self._facts[name])
         for fact in self._facts[name]:
             if fact.kind is Kind.TRIGGER and fact.label in trusted:
                 continue
@@ -322,12 +325,21 @@ def _is_trusted(trigger: str, facts: set[Fact]) -> bool:
     keys = _columns_of(facts, Kind.UNIQUE, Kind.EXCLUDED, Kind.REFERRED)
     if keys & _columns_of(facts, Kind.GENERATED):  # Such a key may be computed from any column.
         return False
-    sources = [json.loads(fact.label) for fact in facts if fact.kind is Kind.SOURCE]
     return all(
         named_triggers.only_assigns(arguments, source, keys)
-        for name, arguments, source in sources
+        for name, arguments, source in _sources_of(facts)
         if name == trigger
     )
+
+
+def _find_timed_triggers(facts: set[Fact]) -> set[str]:
+    triggers = [fact for fact in facts if fact.kind is Kind.TRIGGER]
+    at_insert = {fact.label for fact in triggers if fact.operations & Operation.INSERT}
+    return {name for name, _, source in _sources_of(facts) if names_time(source)} & at_insert
+
+
+def _sources_of(facts: set[Fact]) -> list[list[str]]:
+    return [json.loads(fact.label) for fact in facts if fact.kind is Kind.SOURCE]
 
 
 def _columns_of(facts: set[Fact], *kinds: Kind) -> set[str]:

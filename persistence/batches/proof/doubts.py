@@ -1,10 +1,10 @@
 """The reasons why a command shares less than others, each with its verdict and its remedy."""
 
-from enum import Enum, auto
+from enum import IntEnum, auto
 from typing import NamedTuple
 
 
-class Verdict(Enum):
+class Verdict(IntEnum):
     RUNS_ALONE = auto()  # It has a segment of its own.
     SEES_TIME = auto()  # It must be the first command of its aggregates in its transaction.
     COMMITS_ALONE = auto()  # It has a transaction of its own.
@@ -15,12 +15,14 @@ class Doubt(NamedTuple):
 
     Attributes:
         hides_sql: SQL may run that we do not see. That may read the time, or run any trigger.
+        needs_savepoint: Without one, a rejection might repeat the handler, and with it a write.
     """
 
     reason: str
     remedy: str
     verdict: Verdict = Verdict.RUNS_ALONE
     hides_sql: bool = False
+    needs_savepoint: bool = False
 
     def about(self, *names: str) -> Doubt:
         """Fill the names of tables or the like into the reason."""
@@ -44,8 +46,10 @@ OTHER_CONNECTION = Doubt(
     "read by a repository or by unit_of_work.session, or move that work to a task",
     Verdict.COMMITS_ALONE,
 )
+OTHER_WRITE = OTHER_CONNECTION._replace(needs_savepoint=True)
 FACTORY = Doubt(
-    "the factory of a listener or a dependency writes, runs SQL text or calls session.connection()",
+    "a factory or a handler's constructor writes, runs SQL text, calls session.connection() or"
+    " reads self.now",
     "do that in the handlers or listeners that need it, and only read in a factory",
     Verdict.COMMITS_ALONE,
 )
@@ -66,14 +70,24 @@ KEPT_BEYOND_SEGMENT = Doubt(
     " for SQLAlchemy's class Engine",
     Verdict.COMMITS_ALONE,
 )
+TIME_IN_QUERY = Doubt(
+    "it uses now() or the like in a query of {}, which an earlier command has written",
+    "pass self.now, or call clock_timestamp()",
+    Verdict.COMMITS_ALONE,
+)
 TIME_IN_STATEMENT = Doubt(
-    "one of its statements calls now() or the like",
+    "one of its statements, or a factory, calls now() or the like",
     "pass self.now, or call clock_timestamp()",
     Verdict.SEES_TIME,
 )
 TIME_AS_DEFAULT = Doubt(
     "it adds a row with now() or the like as the default of {}",
     "give that column self.now as its value, or clock_timestamp() as its default",
+    Verdict.SEES_TIME,
+)
+TIME_IN_TRIGGER = Doubt(
+    "it adds a row to which the trigger {} assigns now() or the like",
+    "let that trigger call clock_timestamp()",
     Verdict.SEES_TIME,
 )
 
@@ -124,6 +138,7 @@ HOOK = Doubt(
     "use a listener instead, or register the hook only for the application's own class",
     hides_sql=True,
 )
+HOOK_OF_STATEMENTS = HOOK._replace(hides_sql=False)  # Only the SQL during a flush is hidden.
 EXPRESSION = Doubt(
     "{} runs SQL, or reads rows of others",
     "use plain columns and values, and child rows",

@@ -51,6 +51,11 @@ class Footprint:
     accesses: list[tuple[TableFacts, int]]
     stale: list[tuple[str, AggregateId]]
 
+    @property
+    def written_tables(self) -> set[Name]:
+        written = {table.name for table, _ in self.changes}
+        return written | {table.name for table, how in self.accesses if how != Operation.READ}
+
 
 class Footprints:
     """Builds the footprints of the commands of one segment."""

@@ -32,7 +32,7 @@ class Precedents:
             self._statements |= command.use.statements
             self._hooks = hooks.registrations(command.session)
         for table, row in command.new_rows:
-            is_timed = table.timed or timed_columns(row.table)
+            is_timed = table.timed or table.timed_triggers or timed_columns(row.table)
             if not (table.referrers or is_timed or table.of_other_kind(row.table)):
                 self._tables_of_rows.add(row.table)
         for table, change in command.changes:

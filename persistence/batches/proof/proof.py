@@ -2,7 +2,7 @@
 
 In a segment, the aggregates and rows of earlier commands are still in memory, and are written
 together later. A command is harmless if neither the database nor the project's code can notice
-that. Begin with `Proof._find_doubts`, which has the conditions. `doubts.py` has the verdicts.
+that. Begin with `Proof._prove`, which checks the conditions. `doubts.py` has the verdicts.
 
 A harmless command can still leave an aggregate *stale*: only a write and a load can tell its state,
 as with a filled column. The segment then goes on until a command needs that aggregate.
@@ -28,6 +28,7 @@ from persistence.batches.proof.footprints import Footprint, Footprints
 from persistence.batches.proof.layouts import layout_of
 from persistence.batches.proof.precedents import Precedents
 from persistence.batches.proof.references import References
+from persistence.batches.proof.times import check_time
 from persistence.engine.database import Transaction
 from persistence.engine.errors import PersistenceError
 from persistence.engine.row_buffer import NewRow
@@ -37,7 +38,6 @@ from persistence.engine.statements import (
     Statement,
     has_column_that_may_query,
     is_expression,
-    timed_columns,
 )
 
 
@@ -52,6 +52,12 @@ class FactoryReads:
 class Proof:
     """Examines the commands of one segment, each at its end.
 
+    Args:
+        catalogue: The facts about tables.
+        transaction: That of the batch.
+        factory_reads: What the segment's factories have read.
+        written_tables: Those that the transaction's commands have written. The proof adds to them.
+
     Attributes:
         stale: The kinds and ids of the aggregates that memory cannot give as a load would. The
             segment must end before a command uses one.
@@ -59,10 +65,15 @@ class Proof:
     """
 
     def __init__(
-        self, catalogue: Catalogue, transaction: Transaction, factory_reads: FactoryReads
+        self,
+        catalogue: Catalogue,
+        transaction: Transaction,
+        factory_reads: FactoryReads,
+        written_tables: set[Name],
     ) -> None:
         self._transaction = transaction
         self._factory_reads = factory_reads
+        self._written_tables = written_tables
         self.has_stale_factory = False
         self._footprints = Footprints(catalogue, transaction)
         self._precedents = Precedents()
@@ -122,49 +133,37 @@ class Proof:
         for row in self._rows_of_precedents:
             self._references.add(self._footprints.facts_of(row.table), change_of_row(row))
         self._rows_of_precedents.clear()
-        found = self._find_doubts(command)
-        if all(doubt.verdict is Verdict.SEES_TIME for doubt in found):
+        found = list(islice(self._check_segment(command), 1))
+        if self._transaction.is_postgresql:  # SQLite has no such time, and no deferred triggers.
+            found += islice(self._check_transaction(command, is_harmless=not found), 1)
+        self._written_tables |= command.written_tables
+        if not found or found[0].verdict is Verdict.SEES_TIME:
             self._remember(command)
         if not (found or self.stale):  # With a stale aggregate, no precedent counts.
             self._precedents.add(command)
         return found
 
-    # The conditions
+    # The conditions. `Precedents` must cover nothing that could fail one of them.
 
-    def _find_doubts(self, command: Footprint) -> list[Doubt]:
-        """Check the conditions. `Precedents` must cover nothing that could fail one of them."""
-        about_segment = chain(
+    def _check_segment(self, command: Footprint) -> Iterator[Doubt]:
+        """It may share its segment."""
+        return chain(
             self._check_sql(command),
             self._check_hidden_code(command),
             self._check_keys(command),
             self._check_python(command),
         )
-        found = list(islice(about_segment, 1))
-        if not self._transaction.is_postgresql:  # SQLite has no such time, and no such triggers.
-            return found
-        hiding = (doubt for doubt in self._check_hidden_code(command) if doubt.hides_sql)
-        hidden = next(hiding, None) if found else None
-        if hidden is None:
-            return [*found, *islice(self._check_time(command), 1)]
-        if trigger := self._footprints.find_deferred_trigger():
-            return [doubts.DEFERRED_TRIGGER.about(hidden.reason, trigger)]
-        return [*found, hidden._replace(verdict=Verdict.SEES_TIME)]
 
-    def _check_time(self, command: Footprint) -> Iterator[Doubt]:
-        """It neither reads nor stores the time of the transaction."""
-        for statement in command.use.statements:
-            if statement.sees_time:
-                yield doubts.TIME_IN_STATEMENT
-            for table, operations in self._footprints.accesses_of(statement):
-                for column in (
-                    table.timed - statement.inserted if operations & Operation.INSERT else ()
-                ):
-                    yield doubts.TIME_AS_DEFAULT.about(f"{table.label}.{column}")
-        for table, change in command.changes + command.new_rows:
-            if change.operation is Operation.INSERT:
-                for column in table.timed | timed_columns(change.table):
-                    if change.value(column) is None:
-                        yield doubts.TIME_AS_DEFAULT.about(f"{table.label}.{column}")
+    def _check_transaction(self, command: Footprint, *, is_harmless: bool) -> Iterator[Doubt]:
+        """It may share its transaction. The gravest doubt comes first."""
+        hidden_code = () if is_harmless else self._check_hidden_code(command)
+        hidden = next((doubt for doubt in hidden_code if doubt.hides_sql), None)
+        if hidden and (trigger := self._footprints.find_deferred_trigger()):
+            yield doubts.DEFERRED_TRIGGER.about(hidden.reason, trigger)
+        factory_statements = self._factory_reads.statements
+        yield from check_time(command, factory_statements, self._footprints, self._written_tables)
+        if hidden:
+            yield hidden._replace(verdict=Verdict.SEES_TIME)
 
     def _check_sql(self, command: Footprint) -> Iterator[Doubt]:
         """Its SQL cannot reach anything that is still in memory."""
@@ -249,6 +248,10 @@ class Proof:
         # It leaves no context variable changed: a column's default may read it at the write.
         for variable in context_variables.changed_since(command.variables):
             yield doubts.CONTEXT_VARIABLE.about(variable.name)
+        # No hook of the session sees its statements.
+        session = command.session
+        if session and command.use.statements and (event := hooks.find_session_hook(session)):
+            yield doubts.HOOK_OF_STATEMENTS.about(event, "the session")
         # It uses no ORM object of its own, except to add a plain new one.
         if command.use.is_flushed_early:
             yield doubts.EARLY_FLUSH
@@ -288,8 +291,7 @@ class Proof:
 
     def _has_written_for_factory(self, command: Footprint) -> bool:
         """Tell whether a command may have written a table that a factory has read."""
-        written = {table.name for table, _ in command.changes}
-        written |= {table.name for table, how in command.accesses if how != Operation.READ}
+        written = command.written_tables
         for table in self._tables_of_factories() if written else ():
             may_read_any = not table.is_ordinary or any(_check_database_code(table, Operation.READ))
             if may_read_any or table.name in written:
@@ -354,14 +356,16 @@ def _check_code_in_session(command: Footprint, session: UnitOfWorkSession) -> It
             yield doubts.EXPRESSION.about(f"a column of {table.label}")
     for state in command.use.added:
         yield from _check_mapper(state.mapper)
-    uses_orm = command.use.added or any(each.uses_orm for each, _ in command.aggregates)
+    uses_orm = (
+        command.use.added
+        or command.use.uses_objects
+        or any(each.uses_orm for each, _ in command.aggregates)
+    )
     for table, change in command.changes + command.new_rows if uses_orm else ():
         if any(map(is_expression, change.new.values())):
             yield doubts.EXPRESSION.about(f"a value for {table.label}")
-    if uses_orm or command.use.statements:
-        event = hooks.find_session_hook(session)
-        if event:
-            yield doubts.HOOK.about(event, "the session")
+    if uses_orm and (event := hooks.find_session_hook(session)):
+        yield doubts.HOOK.about(event, "the session")
 
 
 def _check_mapper(mapper: Mapper[Any]) -> Iterator[Doubt]:

@@ -1,7 +1,7 @@
 """Each command finds its handler and its dependencies as they would be made for it alone."""
 
 import pytest
-from sqlalchemy import text
+from sqlalchemy import Sequence, text
 
 from tests.support.databases import sqlite_by_default
 from tests.support.program_model import CARTS_SUM, LEDGER_SUM, ledger
@@ -77,3 +77,9 @@ def test_a_handler_with_state_is_the_only_subscriber_of_its_bus(database):
         [cart(count_subscribers)] * 4, dependencies=[lambda _: Bus()], constructor=[subscribe]
     )
     check(database, program, [[1]] * 4)
+
+
+def test_a_handler_can_draw_from_a_sequence(postgresql):
+    schema = ["CREATE SEQUENCE numbers; GRANT ALL ON SEQUENCE numbers TO PUBLIC"]
+    program = Program([cart(ask(Sequence("numbers")))], schema)
+    assert observe_commits(postgresql, program).result.outcomes == [[1]]

@@ -149,3 +149,27 @@ def test_an_engine_in_memory_keeps_its_data(database):
         check(database, Program([cart(), *[cart(look_up)] * 3]), [OK, [7], [7], [7]])
     finally:
         engine.dispose()
+
+
+def test_a_lookup_that_notes_its_try_first_still_fills_its_cache(database):
+    def look_up_rate(scope):
+        cache = scope.runner.kept
+        if "rate" not in cache:
+            cache["rate"] = 0
+            cache["rate"] = ask_other_engine(select(sa.literal(7)))(scope)
+        return cache["rate"]
+
+    check(database, Program([cart(), *[cart(look_up_rate)] * 3]), [OK, [7], [7], [7]])
+
+
+def test_a_session_without_a_connection_does_not_keep_the_objects_of_an_earlier_run(database):
+    def add_points(scope):
+        kept = scope.runner.kept
+        if not kept:
+            kept["session"] = scoped_session(sessionmaker(scope.runner.points_engine))
+        kept["session"].add(Point(amount=scope.command.number + 10))
+        add_point()(scope)
+        kept["session"].commit()
+
+    program = Program([cart(add_points)] * 2, [POINTS])
+    check(database, program, stored={"points.amount": [0, 10, 11, 1]})

@@ -1,13 +1,14 @@
 """Each command of an aggregate sees a later time than the one before it."""
 
 import pytest
-from sqlalchemy import func
+from sqlalchemy import func, select
 
 from tests.support.databases import on_both, on_sqlite
 from tests.support.program_model import history
 from tests.support.program_steps import (
     CARTS_HAVE_HISTORY,
     add_line,
+    ask,
     execute,
     history_table,
     insert_by_statement,
@@ -16,6 +17,7 @@ from tests.support.program_steps import (
     record_handlers_time,
     record_time,
     stamped_lines,
+    trigger,
 )
 from tests.support.programs import Program, cart, check, kiosk, observe_commits
 
@@ -93,3 +95,33 @@ def test_commands_that_see_the_time_share_a_commit_until_an_aggregate_comes_agai
     batch = [cart(record, id=id) for id in (1, 2, 3, 1, 2, 2)]
     program = Program(batch, [HISTORY], earlier=[cart(record)])
     assert observe_commits(postgresql, program).commits == [0, 0, 0, 1, 1, 2]
+
+
+def test_a_query_finds_what_is_valid_since_a_command_of_another_aggregate(postgresql):
+    count = ask(select(func.count()).where(history.c.stamp <= func.now()))
+    batch = [cart(count, record_handlers_time(), id=id) for id in (1, 2, 3)]
+    check(postgresql, Program(batch, [HISTORY]), [[0], [1], [2]])
+
+
+def test_the_times_that_a_named_trigger_gives_new_rows_rise(postgresql):
+    schema = [history_table("NULL"), trigger("BEFORE INSERT ON history", "NEW.stamp := now()")]
+    program = Program([cart(record_default_time())] * 3, schema, harmless_triggers=("fires",))
+    check(postgresql, program, stored={"history.stamp": [0, 1, 2]})
+
+
+def keep_time(scope):
+    scope.handler.given = [scope.handler.now]
+
+
+@pytest.mark.parametrize(
+    "reader",
+    [{"dependencies": [ask(select(func.now()))]}, {"constructor": [keep_time]}],
+    ids=["a factory", "the constructor"],
+)
+def test_the_times_rise_that_are_read_before_the_commands(postgresql, reader):
+    def record(scope):
+        (stamp,) = scope.handler.given
+        scope.unit.insert(history, {"owner": "cart", "note": scope.command.number, "stamp": stamp})
+
+    program = Program([cart(record)] * 3, [HISTORY], **reader)
+    check(postgresql, program, stored={"history.stamp": [0, 1, 2]})

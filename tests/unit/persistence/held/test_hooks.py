@@ -265,6 +265,7 @@ def test_a_note_that_builds_on_that_of_an_earlier_commit_is_refused(judge, nothi
     ("create", "add"),
     [
         (Counter, lambda due: due.update(["mail"])),
+        (lambda: [[]], lambda due: due[0].append("mail")),
         (deque, lambda due: due.append("mail")),
         (dict, lambda due: due.update(mails=due.get("mails", 0) + 1)),
         (dict, lambda due: due.update(ids={*due.get("ids", ()), len(due)})),

@@ -1,6 +1,7 @@
 """A command that meets a locked row or table waits, and other commands go on."""
 
 import itertools
+from collections import Counter
 from contextlib import suppress
 from time import monotonic
 from typing import Any
@@ -28,11 +29,12 @@ from tests.support.failing_batches import (
     objecting,
 )
 from tests.support.messages import create, update
-from worker.consumer import batcher
+from worker.consumer import batcher, contention
 from worker.consumer.pending import BatchSizer
 from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing import transaction, waiting
+from worker.processing.forecasts import Admission, Forecasts
 from worker.processing.locks import lock_policy, locked_commands
 from worker.processing.locks.lock_policy import LOCKED_TABLE_RETRY_SECONDS
 from worker.processing.locks.locked_commands import BusyRow
@@ -370,3 +372,43 @@ def test_other_waiting_commands_have_a_turn_between_the_batches_of_a_busy_row(ha
     harness.go_on(fine, steps=2)
     assert 11 not in harness.tried[0]
     assert 11 in harness.tried[1]
+
+
+@pytest.fixture
+def list_of_lone_commands(harness, monkeypatch):
+    """Return the id of a thing for which five commands wait, each of which commits alone."""
+    thing = uuid4()
+    harness.deliver(create(thing))
+    harness.go_on(fine)
+    for number in range(5):
+        harness.deliver(update(thing, str(number)))
+    harness.go_on(objecting(REFUSED, 2))
+    harness.make_all_due()
+    harness.tried.clear()
+    monkeypatch.setattr(Forecasts, "open_admission", lambda it: Admission(it, harness.component))
+    monkeypatch.setattr(Forecasts, "commits_alone", lambda *_: True)
+    return thing
+
+
+@pytest.mark.parametrize(("turn_seconds", "wait_count"), [(600, 4), (0, 1)])
+def test_commands_that_commit_alone_queue_for_their_busy_row_during_a_whole_turn(
+    harness, list_of_lone_commands, monkeypatch, turn_seconds, wait_count
+):
+    monkeypatch.setattr(contention, "BUSY_ROW_TURN_SECONDS", turn_seconds)
+    thing = list_of_lone_commands
+    row = BusyRow(thing, uuid4(), ("thing", thing), wait_seconds=1)
+    harness.loop._processor.locked_commands.note_wait(row, seconds=0)
+    monkeypatch.setattr(locked_commands.LockedCommands, "note_wait", Mock())
+    wait = Mock()
+    monkeypatch.setattr(transaction, "wait_for_busy_row", wait)
+    harness.go_on(fine, steps=4)
+    assert (harness.tried, wait.call_count) == ([[2], [3], [4], [5]], wait_count)
+
+
+def test_owed_commands_that_commit_alone_are_read_once(harness, list_of_lone_commands, monkeypatch):
+    joined = Counter({list_of_lone_commands: 2})
+    harness.scheduler.note_result(transaction.BatchResult(joined_ready_lists=joined))
+    take_owed = Mock(wraps=harness.scheduler.take_owed)
+    monkeypatch.setattr(harness.scheduler, "take_owed", take_owed)
+    harness.go_on(fine, steps=4)
+    assert (harness.tried, take_owed.call_count) == ([[2], [3], [4], [5]], 1)
