@@ -405,10 +405,13 @@ def test_commands_that_commit_alone_queue_for_their_busy_row_during_a_whole_turn
     assert (harness.tried, wait.call_count) == ([[2], [3], [4], [5]], wait_count)
 
 
-def test_owed_commands_that_commit_alone_are_read_once(harness, list_of_lone_commands, monkeypatch):
+def test_owed_commands_that_commit_alone_are_read_together(
+    harness, list_of_lone_commands, monkeypatch
+):
     joined = Counter({list_of_lone_commands: 2})
     harness.scheduler.note_result(transaction.BatchResult(joined_ready_lists=joined))
     take_owed = Mock(wraps=harness.scheduler.take_owed)
     monkeypatch.setattr(harness.scheduler, "take_owed", take_owed)
     harness.go_on(fine, steps=4)
-    assert (harness.tried, take_owed.call_count) == ([[2], [3], [4], [5]], 1)
+    # The first has met an error, and so has a turn of its own.
+    assert (harness.tried, take_owed.call_count) == ([[2], [3], [4], [5]], 2)
