@@ -22,6 +22,7 @@ from persistence.engine import errors
 from persistence.engine.bulk import Notification, TableRows, WriteStatement, plan_writes
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_write_errors
+from persistence.engine.statements import Name
 from persistence.inbox.store import Inbox
 from persistence.incoming.taking import IncomingStore
 from persistence.outbox.publications import PublicationStore
@@ -73,7 +74,8 @@ class Batch(AbstractContextManager["Batch"]):
         self._time: datetime | None = None
         self._command_time: datetime | None = None  # the latest that was handed out
         self._has_command_time = False  # for the running command
-        self.other_connections = OtherConnections(self.transaction)
+        self._written_tables: set[Name] = set()  # as far as proofs have seen them
+        self.other_connections = OtherConnections(self.transaction, self._written_tables)
         self._is_written = False
         self.session_request_count = 0
         self.is_unit_a_key = False
@@ -191,7 +193,7 @@ class Batch(AbstractContextManager["Batch"]):
     def require_proofs(self, catalogue: Catalogue) -> None:
         """Have each command examined at its end, by facts that `write` then confirms."""
         self._catalogue = catalogue
-        self.segment.require_proofs(catalogue)
+        self.segment.require_proofs(catalogue, self._written_tables)
 
     def find_reason_to_commit_alone(self) -> Doubt | None:
         """Return what the project has done that shows without a proof."""
@@ -215,7 +217,7 @@ class Batch(AbstractContextManager["Batch"]):
         with translate_driver_errors():
             self.segment = self.segment.hand_over(self._refuse_earlier_segment)
         if self._catalogue:
-            self.segment.require_proofs(self._catalogue)
+            self.segment.require_proofs(self._catalogue, self._written_tables)
 
     def _refuse_earlier_segment(self) -> None:
         self._has_used_earlier_segment = True

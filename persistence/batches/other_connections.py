@@ -1,12 +1,14 @@
 """Notices that a project uses another connection during a batch, before the statement runs.
 
-That statement misses what earlier commands have done, so the batch is repeated. It is stopped if it
-may write, since it would then run twice. A query may run: an exception would leave a project's
-cache half filled.
+The batch is then repeated with that command alone. The statement is stopped if it may write, since
+it would run twice, or if it would miss an earlier command's write. Any other may run: an exception
+would leave a project's cache half filled.
 """
 
+import logging
+import re
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Set
 from contextlib import ExitStack, contextmanager
 from functools import cache, partial
 from typing import Any
@@ -15,12 +17,17 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
 from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.engine.control_statements import bare_words
 from persistence.engine.database import Transaction
 from persistence.engine.django_connections import connections_of_django, wrapping_statements
-from persistence.engine.statements import is_known_function
+from persistence.engine.statements import Name, is_known_function
 from persistence.held.statements import Kind, Statement, read_statements
 
 _CALLS_OF_NEW_ENGINE = frozenset({"current_schema", "database", "version"})
+# Another kind of database may quote its tables in a way that `read_statements` does not know.
+_WRITE_PATTERN = re.compile(r"\b(insert|update|delete|merge|into)\b|^\s*replace\b")
+
+_log = logging.getLogger(__name__)
 
 
 class _Thread(threading.local):
@@ -40,27 +47,30 @@ class Interrupted(BaseException):
 class OtherConnections:
     """What the thread of a batch does beside its transaction, by SQLAlchemy or Django.
 
+    Args:
+        transaction: That of the batch.
+        written_tables: A live view of those that its earlier commands have written.
+
     Attributes:
+        has_interrupted: A statement was stopped.
         are_used: A statement has run there, or was stopped.
-        may_have_written: It was not known to be a query.
+        may_have_written: One was not known to be a query.
     """
 
-    def __init__(self, transaction: Transaction) -> None:
+    def __init__(self, transaction: Transaction, written_tables: Set[Name]) -> None:
         self._transaction = transaction
-        self._stops_writes = False
+        self._written_tables = written_tables
+        self._may_interrupt = False
         self._repairs: dict[object, Callable[[], None]] = {}
         self.are_used = False
         self.may_have_written = False
-
-    @property
-    def has_interrupted(self) -> bool:
-        return self.may_have_written and self._stops_writes
+        self.has_interrupted = False
 
     @contextmanager
-    def watching(self, *, stops_writes: bool) -> Iterator[None]:
+    def watching(self, *, may_interrupt: bool) -> Iterator[None]:
         """Notice their statements during a block."""
         _listen_to_sqlalchemy()
-        self._stops_writes = stops_writes
+        self._may_interrupt = may_interrupt
         with ExitStack() as stack:
             stack.callback(setattr, _thread, "watch", _thread.watch)
             _thread.watch = self
@@ -73,7 +83,10 @@ class OtherConnections:
     def prepare_repetition(self) -> None:
         """Have the sessions and connections of that block forget it."""
         for repair in self._repairs.values():
-            repair()
+            try:
+                repair()
+            except Exception as error:  # Its connection is lost, and has nothing to roll back.
+                _log.debug("Another connection could not be reset: %s", type(error).__name__)
 
     def note_statement(self, connection: sa.Connection, sql: str) -> None:
         if not self._transaction.runs_on(connection):
@@ -94,18 +107,23 @@ class OtherConnections:
 
     def _note_use(self, sql: str) -> None:
         self.are_used = True
-        if all(map(_only_reads, read_statements(sql))):
-            return
-        self.may_have_written = True
-        if self._stops_writes:
+        statements = read_statements(sql)
+        may_write = not all(map(_only_reads, statements)) or _WRITE_PATTERN.search(bare_words(sql))
+        self.may_have_written |= bool(may_write)
+        if self._may_interrupt and (may_write or any(map(self._would_miss_write, statements))):
+            self.has_interrupted = True
             raise Interrupted
+
+    def _would_miss_write(self, query: Statement) -> bool:
+        written = {bare_words(f'"{name}"') for _, name in self._written_tables}
+        return not written.isdisjoint(query.read_names or ())
 
 
 def _only_reads(statement: Statement) -> bool:
     if statement.kind is not Kind.QUERY:
         return statement.kind in (Kind.HARMLESS, Kind.BEGIN)
     has_unknown_call = not all(map(is_known_function, statement.calls - _CALLS_OF_NEW_ENGINE))
-    return not (statement.written_tables or statement.has_effect or has_unknown_call)
+    return not (statement.has_effect or has_unknown_call)
 
 
 @cache

@@ -91,7 +91,6 @@ class Segment:
         self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
         self._held_locks: HeldLocks = previous._held_locks if previous else set()
-        self._written_tables: set[Name] = previous._written_tables if previous else set()
         self._earlier_objects: list[InstanceState[Any]] = (
             previous._earlier_objects if previous else []
         )
@@ -117,8 +116,8 @@ class Segment:
         self._preloaded: set[tuple[str, AggregateId]] = set()
         self._is_discarded = False
 
-    def require_proofs(self, catalogue: Catalogue) -> None:
-        self._proof = Proof(catalogue, self._transaction, self._factory_reads, self._written_tables)
+    def require_proofs(self, catalogue: Catalogue, written_tables: set[Name]) -> None:
+        self._proof = Proof(catalogue, self._transaction, self._factory_reads, written_tables)
 
     def note_locks(self) -> None:
         """Let later segments load the ORM's aggregates without locking them again.

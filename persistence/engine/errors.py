@@ -135,7 +135,7 @@ class SmallerBatchRequired(ShortcutFailed):
 
 
 class OtherConnectionUsed(SmallerBatchRequired):
-    """A write on another connection was stopped, because the batch might be repeated."""
+    """A statement on another connection was stopped, because the batch might be repeated."""
 
 
 class TooMuchLoaded(ShortcutFailed):

@@ -85,6 +85,7 @@ class Statement(NamedTuple):
             that does no more than that has them.
         inserted: The columns that an INSERT names, in lower case.
         sees_time: Whether it reads the time of the transaction, other than for an `onupdate`.
+        selects_by_time: Whether that time may decide which rows it finds.
     """
 
     names: frozenset[Name]
@@ -94,6 +95,7 @@ class Statement(NamedTuple):
     set_names: frozenset[str] | None = None
     inserted: frozenset[str] = frozenset()
     sees_time: bool = False
+    selects_by_time: bool = False
 
 
 _statements: WeakKeyDictionary[Compiled, Statement | None] = WeakKeyDictionary()
@@ -197,7 +199,12 @@ def _describe(compiled: Compiled) -> Statement | None:
     if is_read:
         results = statement.column_descriptions if isinstance(statement, sa.Select) else []
         classes = frozenset(each["type"] for each in results if isinstance(each["type"], type))
-        return Statement(frozenset(_find_names(sql, columns)), classes=classes, sees_time=sees_time)
+        return Statement(
+            frozenset(_find_names(sql, columns)),
+            classes=classes,
+            sees_time=sees_time,
+            selects_by_time=sees_time,
+        )
     columns.update(each.name for each in statement.table.columns)
     target = name_of(statement.table, compiled.dialect)
     inserted = _INSERTED_PATTERN.match(compiled.string)
@@ -208,6 +215,7 @@ def _describe(compiled: Compiled) -> Statement | None:
         set_names=_find_set_names(sql),
         inserted=_words(inserted[1] if inserted else ""),
         sees_time=_has_time(statement) if statement.is_update else sees_time,
+        selects_by_time=names_time(sql.partition("WHERE")[2]),
     )
 
 

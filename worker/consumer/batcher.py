@@ -22,6 +22,7 @@ from persistence.engine.errors import (
     RowStillBusy,
     StatementTimeout,
 )
+from persistence.inbox.results import RETRYING
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.consumer.contention import Contention
@@ -246,6 +247,9 @@ class Batcher:
         self._contention.note_result(batch, result, monotonic() - started_at)
         if self._contention.ends_turn_of_busy_row(batch, result):
             batch.source.clear()  # The rest stays in the table, until its next turn.
+        elif batch.are_waiting and batch.source:
+            # Each might take a transaction, only to wait again.
+            batch.source.drop_followers(item for item, end in result.settled if end == RETRYING)
         return result
 
     def _defer_suspects(self, commands: MessageBatch) -> BatchResult:

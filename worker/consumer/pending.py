@@ -1,7 +1,7 @@
 """Commands between their delivery and their batch: how they are decoded, held and divided."""
 
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 from uuid import UUID
@@ -102,6 +102,13 @@ class PendingCommands:
 
     def clear(self) -> None:
         self._items.clear()
+
+    def drop_followers(self, blocked: Iterable[DecodedMessage]) -> None:
+        """Leave the waiting commands in their table whose lists are blocked by these."""
+        keys = {item.row.list_key for item in blocked if item.row and item.row.list_key}
+        if keys:
+            kept = [item for item in self._items if not (item.row and item.row.list_key in keys)]
+            self._items = deque(kept)
 
     def note_slow_command(self, item: DecodedMessage) -> None:
         if len(self._slow_command_ids) > MAX_REMEMBERED_SLOW_COMMANDS:

@@ -10,7 +10,7 @@ is rolled back. That fails no command and counts no attempt. `Planner.run` then 
 | a trigger, a key or the like has changed    | CatalogueChanged        | the new facts          |
 | memory cannot undo a failed command         | LightSavepointsRequired | light savepoints       |
 | a command can notice the shared transaction | SmallerBatchRequired    | fewer commands         |
-| a command would write by another connection | OtherConnectionUsed     | one, in a savepoint    |
+| a statement of another connection must wait | OtherConnectionUsed     | one, in a savepoint    |
 | its aggregates take too much memory         | TooMuchLoaded           | half as many of them   |
 | something was kept beyond its segment       | SegmentRefused          | one command at a time  |
 | a write of some command may be refused      | SavepointsRequired      | one command at a time  |

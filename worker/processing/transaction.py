@@ -252,7 +252,7 @@ class BatchTransaction:
         other_connections = self._batch.other_connections
         may_be_repeated = len(items) > 1 or self._plan.savepoints is Savepoints.NONE
         try:
-            with other_connections.watching(stops_writes=may_be_repeated):
+            with other_connections.watching(may_interrupt=may_be_repeated):
                 yield
         except BaseException as error:  # The project may turn an interruption into anything.
             if isinstance(error, errors.SmallerBatchRequired):

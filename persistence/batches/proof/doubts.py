@@ -71,7 +71,7 @@ KEPT_BEYOND_SEGMENT = Doubt(
     Verdict.COMMITS_ALONE,
 )
 TIME_IN_QUERY = Doubt(
-    "it uses now() or the like in a query of {}, which an earlier command has written",
+    "it selects by now() or the like from {}, which an earlier command has written",
     "pass self.now, or call clock_timestamp()",
     Verdict.COMMITS_ALONE,
 )

@@ -26,7 +26,7 @@ def check_time(
     timed = [each for each in (*command.use.statements, *factory_statements) if each.sees_time]
     for statement in timed:
         # A row that is valid from an earlier command's `self.now` would seem to lie in the future.
-        for table, _ in footprints.accesses_of(statement) if statement.target is None else ():
+        for table, _ in footprints.accesses_of(statement) if statement.selects_by_time else ():
             if table.name in written_tables:
                 yield doubts.TIME_IN_QUERY.about(table.label)
     if timed:

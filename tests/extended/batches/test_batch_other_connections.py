@@ -173,3 +173,22 @@ def test_a_session_without_a_connection_does_not_keep_the_objects_of_an_earlier_
 
     program = Program([cart(add_points)] * 2, [POINTS])
     check(database, program, stored={"points.amount": [0, 10, 11, 1]})
+
+
+def test_a_cache_keeps_no_result_that_misses_an_earlier_command(database):
+    def look_up_sum(scope):
+        cache = scope.runner.kept
+        if not cache:
+            cache["sum"] = ask_other_engine(CARTS_SUM)(scope)
+        return cache["sum"]
+
+    check(database, Program([cart(), cart(look_up_sum, id=2)]), [OK, [1]])
+
+
+def test_a_write_is_known_however_its_table_is_quoted(database):
+    def add_quoted_point(scope):
+        with scope.runner.points_engine.begin() as connection:
+            connection.exec_driver_sql("INSERT INTO [points] SELECT 7")
+
+    program = Program([cart(), cart(add_quoted_point)], [POINTS])
+    check(database, program, stored={"points.amount": [7]})

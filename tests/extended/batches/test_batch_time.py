@@ -125,3 +125,9 @@ def test_the_times_rise_that_are_read_before_the_commands(postgresql, reader):
 
     program = Program([cart(record)] * 3, [HISTORY], **reader)
     check(postgresql, program, stored={"history.stamp": [0, 1, 2]})
+
+
+def test_an_update_finds_what_is_valid_since_a_command_of_another_aggregate(postgresql):
+    close = history.update().where(history.c.stamp <= func.now()).values(note=history.c.note + 10)
+    batch = [cart(execute(close), record_handlers_time(), id=id) for id in (1, 2, 3)]
+    check(postgresql, Program(batch, [HISTORY]), stored={"history.note": [11, 2, 20]})

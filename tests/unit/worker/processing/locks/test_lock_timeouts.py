@@ -415,3 +415,12 @@ def test_owed_commands_that_commit_alone_are_read_together(
     harness.go_on(fine, steps=4)
     # The first has met an error, and so has a turn of its own.
     assert (harness.tried, take_owed.call_count) == ([[2], [3], [4], [5]], 2)
+
+
+def test_commands_that_commit_alone_take_no_transaction_behind_one_that_waits_again(
+    harness, list_of_lone_commands, monkeypatch
+):
+    rows_of_list = harness.scheduler.take_list(list_of_lone_commands, 10)
+    monkeypatch.setattr(harness.scheduler, "take_due", Mock(side_effect=[rows_of_list, [], [], []]))
+    harness.go_on(objecting(REFUSED, 2), steps=4)
+    assert harness.tried == [[2]]
