@@ -131,16 +131,24 @@ def test_a_deferred_trigger_may_write_rows_that_fit_only_together(host, guest):
 # Busy rows
 
 
-def test_commands_get_a_busy_row_in_their_order_while_other_rows_stay_locked(host, guest):
+@pytest.mark.parametrize(
+    ("audit", "count"),
+    [("DISABLE", 100), ("ENABLE", 10)],
+    ids=["in one batch", "one by one, since a trigger may see the time"],
+)
+def test_commands_get_a_busy_row_in_their_order_while_other_rows_stay_locked(
+    host, guest, audit, count
+):
+    host.execute(f"ALTER TABLE accounts {audit} TRIGGER any_change")
     subscriber = guest.subscriber()
     stuck = [edit("card", id, amount=1) for id in range(1, 51)]
-    commands = [edit("account", 1, amount=1) for _ in range(100)]
+    commands = [edit("account", 1, amount=1) for _ in range(count)]
     with host.engine.begin() as report, busy(host, 1):
         report.exec_driver_sql("SELECT FROM cards FOR UPDATE")
         guest.sender().send_at_once([*stuck[:25], *commands, *stuck[25:]])
         consumer = guest.work()
-        wait_for(lambda: len(subscriber.heard) == 100, "the commands of the busy row", 40)
-    causes = [event.properties.correlation_id for event in subscriber.all()[:100]]
+        wait_for(lambda: len(subscriber.heard) == count, "the commands of the busy row", 40)
+    causes = [event.properties.correlation_id for event in subscriber.all()[:count]]
     assert causes == [each.command_id for each in commands]
     assert "a command waits for a lock" in consumer.log()
 
