@@ -51,7 +51,7 @@ def commit(folder: Path) -> str:
 def package(source: Path, kind: str) -> str:
     """Return what pip can be given: the URL of a repository (`git`), a wheel, an sdist."""
     if kind == "git":
-        return f"git+file://{source}#egg=ddd-component[console]"
+        return f"ddd-component[console] @ git+file://{source}"
     return str(built(source, kind))
 
 
