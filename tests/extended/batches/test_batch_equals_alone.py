@@ -413,6 +413,8 @@ class Generator:
         first, second = names[seed % len(names)], random.choice(names)
         can_combine = first != second and not (dangers[first].mappings and dangers[second].mappings)
         chosen = {first, second} if can_combine and random.random() < 0.4 else {first}
+        if chosen == {"policy", "factory that writes"}:  # That would write before policies apply.
+            chosen = {first}
         self.dangers = {name: dangers[name] for name in names if name in chosen}
         self._mapping = random.choice(self._needed("mappings") or USUAL_MAPPINGS)
         self._harmless = random.sample(HARMLESS, 3)
