@@ -10,6 +10,7 @@ from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.operations.replays import Operation, OperationStore
 from tests.sample.thing import UpdateValue
+from tests.support.batch_loops import apply_whole
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
@@ -38,14 +39,14 @@ class ReplayScenario:
     def things(self, count: int) -> list[UUID]:
         """Return ids of things that there are, all of them broken."""
         ids = [uuid4() for _ in range(count)]
-        self.processor.apply([read(CREATE, create(thing_id)) for thing_id in ids])
+        apply_whole(self.processor, [read(CREATE, create(thing_id)) for thing_id in ids])
         self.broken |= dict.fromkeys(ids, RuntimeError("a bug"))
         return ids
 
     def fail(self, commands: list[dict[str, Any]]) -> list[int]:
         """Let updates fail until they are given up; return their letters."""
         before = self.views.last_id()
-        self.processor.apply([read(UPDATE, body) for body in commands])
+        apply_whole(self.processor, [read(UPDATE, body) for body in commands])
         while due := self._due():
             self.processor.apply(due)
         ids = [letter.id for letter in self.views.walk(ALL_DEAD_LETTERS) if letter.id > before]
