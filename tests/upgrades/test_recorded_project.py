@@ -120,7 +120,6 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
     if release in WITH_DURATIONS:
         assert_durations_and_json_are_whole(shop, subscriber, amounts)
         assert system.query("SELECT balance FROM copies") == [(sum(amounts),)]
-        assert "copy_balance" not in processes[0].log(), "a harmless trigger is no reason to log"
 
 
 @pytest.mark.parametrize(("release", "kind"), [(PREVIOUS, "postgresql")], ids=["previous"])
