@@ -196,7 +196,7 @@ class Batch(AbstractContextManager["Batch"]):
         self.segment.require_proofs(catalogue, self._written_tables)
 
     def find_reason_to_commit_alone(self) -> Doubt | None:
-        """Return what the project has done that shows without a proof."""
+        """Return a reason to commit alone that needs no proof, such as SQL text."""
         if self.other_connections.may_have_written:
             return doubts.OTHER_WRITE
         if self.other_connections.are_used:

@@ -45,7 +45,7 @@ class Interrupted(BaseException):
 
 
 class OtherConnections:
-    """What the thread of a batch does beside its transaction, by SQLAlchemy or Django.
+    """Watches the other connections of SQLAlchemy and Django in the thread of a batch.
 
     Args:
         transaction: That of the batch.

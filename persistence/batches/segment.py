@@ -196,7 +196,7 @@ class Segment:
         return proof is not None and not proof.stale.isdisjoint(aggregates)
 
     def find_reason_to_commit_alone(self) -> Doubt | None:
-        """Return what the project has done here that may last for the transaction."""
+        """Return a doubt if a command or a factory may have changed the whole transaction."""
         if self._has_unshareable_factory:
             return doubts.FACTORY
         if self._session is None:
@@ -206,7 +206,7 @@ class Segment:
         return doubts.UNKNOWN_SQL if self._session.has_run_text else None
 
     def take_doubts(self) -> Sequence[Doubt] | None:
-        """Return what the proof has found. None if no command has ended since the last call."""
+        """Return the latest command's doubts, or None if none has ended since the last call."""
         found = self._doubts
         self._doubts = None
         return found

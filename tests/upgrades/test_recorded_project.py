@@ -120,6 +120,9 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
     if release in WITH_DURATIONS:
         assert_durations_and_json_are_whole(shop, subscriber, amounts)
         assert system.query("SELECT balance FROM copies") == [(sum(amounts),)]
+        # The trigger writes another table, so a batch of several commands does not trust its name.
+        lines = [line for line in processes[0].log().splitlines() if "copy_balance" in line]
+        assert all("is in HARMLESS_TRIGGERS but" in line for line in lines), lines
 
 
 @pytest.mark.parametrize(("release", "kind"), [(PREVIOUS, "postgresql")], ids=["previous"])

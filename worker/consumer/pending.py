@@ -104,7 +104,7 @@ class PendingCommands:
         self._items.clear()
 
     def drop_followers(self, blocked: Iterable[DecodedMessage]) -> None:
-        """Leave the waiting commands in their table whose lists are blocked by these."""
+        """Drop the commands that wait behind blocked ones. Their rows stay in the table."""
         keys = {item.row.list_key for item in blocked if item.row and item.row.list_key}
         if keys:
             kept = [item for item in self._items if not (item.row and item.row.list_key in keys)]

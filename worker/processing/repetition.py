@@ -50,7 +50,7 @@ class Plan:
         return self.repetition_count >= MAX_REPETITIONS
 
 
-def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:  # noqa: PLR0911 - a table
+def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:  # noqa: PLR0911 - one for each case
     """Return the plan of a batch's repetition, or None if no slower way can help."""
     again = replace(plan, repetition_count=plan.repetition_count + 1)
     match finding:

@@ -105,7 +105,7 @@ def test_a_lookup_that_catches_every_exception_does_not_cache_its_fallback(datab
         if "rate" not in cache:
             try:
                 cache["rate"] = ask_other_engine(select(sa.literal(7)))(scope)
-            except Exception:
+            except Exception:  # as a project with a fallback does
                 cache["rate"] = 0
         return cache["rate"]
 
