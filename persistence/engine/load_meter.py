@@ -31,7 +31,14 @@ class LoadMeter:
         if isinstance(cursor, sqlite3.Cursor):
             cursor.row_factory = self._measure_sqlite_row
             return
-        result = cursor.pgresult
+        try:
+            self._measure_postgresql_result(cursor.pgresult)
+        except TooMuchLoaded:
+            # The error's traceback would keep the rows in memory during the next attempts.
+            cursor.pgresult.clear()
+            raise
+
+    def _measure_postgresql_result(self, result: Any) -> None:
         self._add(_BYTES_OF_ROW * result.ntuples)
         for column in range(result.nfields):
             if result.fsize(column) < 0:  # Its values vary in length.

@@ -5,6 +5,7 @@ from contextlib import closing
 import pytest
 
 from persistence.engine import load_meter
+from persistence.engine.errors import TooMuchLoaded
 from tests.support.databases import on_both
 from tests.support.program_steps import add_line, tag
 from tests.support.programs import OK, Program, Runner, cart, kiosk, observe_commits
@@ -31,3 +32,12 @@ def test_the_commands_of_one_large_aggregate_still_share_a_commit(sqlite, monkey
     monkeypatch.setattr(load_meter, "MAX_LOADED_BYTES", 5000)
     program = Program([cart()] * 4 + [cart(id=2)], earlier=[cart(tag(LARGE_TEXT))])
     assert observe_commits(sqlite, program).commits == [0, 0, 0, 0, 1]
+
+
+def test_rows_that_are_too_many_are_freed_before_the_next_attempt(postgresql):
+    with postgresql.engine.connect() as connection:
+        cursor = connection.connection.cursor()
+        cursor.execute("SELECT generate_series(1, 50000)")
+        with pytest.raises(TooMuchLoaded):
+            load_meter.LoadMeter(has_limit=True).measure(cursor)
+        assert cursor.pgresult.ntuples == 0
