@@ -1,6 +1,7 @@
 """A publication: an outgoing message in a format that another system has fixed."""
 
 import json
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -8,7 +9,11 @@ from typing import Any
 from domain.json_values import copy_json_value
 from domain.type_names import with_article
 
-OPTIONAL_PROPERTIES = ("type", "message_id", "correlation_id", "content_type", "content_encoding")
+_TEXT_PROPERTIES = (
+    *("type", "message_id", "correlation_id", "content_type", "content_encoding"),
+    *("reply_to", "expiration"),
+)
+OPTIONAL_PROPERTIES = (*_TEXT_PROPERTIES, "priority")
 MAX_NAME_BYTES = 255
 MAX_HEADERS_BYTES = 128_000  # With the other properties, they must fit RabbitMQ's frame of 128 KiB.
 MAX_HEADERS_DEPTH = 16
@@ -40,6 +45,9 @@ class Publication:
         correlation_id: By default that of the command, or else the command's id.
         content_type: By default `application/json`. Bytes get none.
         content_encoding: The property `content_encoding`. It does not change the body.
+        reply_to: The property `reply_to`.
+        expiration: The milliseconds that it may wait in a queue, as digits: `"60000"`.
+        priority: The property `priority`, from 0 to 255.
         mandatory: Whether it becomes a dead letter if no queue takes it. Otherwise it is dropped,
             unless it has waited for a missing exchange. By default it is true, except for an answer
             and with the header `x-delay`: the plugin for delayed messages reports each as unrouted.
@@ -64,17 +72,28 @@ class Publication:
     correlation_id: str | None = None
     content_type: str | None = None
     content_encoding: str | None = None
+    reply_to: str | None = None
+    expiration: str | None = None
+    priority: int | None = None
     mandatory: bool | None = None
 
     def __post_init__(self) -> None:
-        given = [name for name in OPTIONAL_PROPERTIES if getattr(self, name) is not None]
+        given = [name for name in _TEXT_PROPERTIES if getattr(self, name) is not None]
         for name in ("exchange", "routing_key", *given):
             text = checked_name(getattr(self, name), f"The `{name}` of a publication")
             object.__setattr__(self, name, text)
+        if self.expiration is not None and not re.fullmatch("[0-9]+", self.expiration):
+            raise ValueError('The `expiration` of a publication must be digits, such as "60000".')
+        if self.priority is not None and not _is_priority(self.priority):
+            raise ValueError("The `priority` of a publication must be an integer from 0 to 255.")
         if not isinstance(self.mandatory, bool | None):
             raise TypeError("The `mandatory` of a publication must be True or False.")
         object.__setattr__(self, "body", _checked_body(self.body))
         object.__setattr__(self, "headers", checked_headers(self.headers))
+
+
+def _is_priority(value: object) -> bool:
+    return isinstance(value, int) and not isinstance(value, bool) and 0 <= value <= 255
 
 
 def is_mandatory(publication: Publication) -> bool:

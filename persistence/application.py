@@ -14,6 +14,7 @@ from persistence.engine.database import Database, is_own_engine
 from persistence.engine.own_schema import foreign_metadata
 from persistence.held.django import DjangoHold, is_django_connection
 from persistence.held.engines import EngineHold, PlainHold, is_held
+from persistence.held.examination import Terms
 from persistence.held.hold import Hold
 from persistence.held.sessions import find_hook_of_sessionmaker
 
@@ -46,13 +47,13 @@ def is_database_of_application(source: object) -> bool:
     )
 
 
-def create_hold(source: Any, database: Database, watch: Watch) -> Hold:
+def create_hold(source: Any, database: Database, watch: Watch, terms: Terms) -> Hold:
     """Prepare one command's use of a service's `database`. May raise `UnsuitableDatabase`."""
     if source is None:
-        return PlainHold(database, watch)
+        return PlainHold(database, watch, terms)
     if is_django_connection(source):
-        return DjangoHold(database, watch, source)
-    return EngineHold(database, watch, source)
+        return DjangoHold(database, watch, terms, source)
+    return EngineHold(database, watch, terms, source)
 
 
 @contextmanager

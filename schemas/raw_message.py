@@ -24,10 +24,14 @@ class RawMessage(Envelope):
     Attributes:
         body: The bytes as they were sent. They are in no `repr`.
         headers: As in an `Envelope`: JSON values, without those of the broker and those that begin
-            with `retry-`. They are in no `repr` either, since Celery repeats its body there.
+            with `retry-`. The functions of a `Callback` also get the latter, and `x-death`. They
+            are in no `repr` either, since Celery repeats its body there.
         content_type: The property `content_type`.
         content_encoding: The property `content_encoding`. The body is not decompressed.
         reply_to: The property `reply_to`. No outcome is sent there.
+        app_id: The property `app_id`.
+        priority: The property `priority`.
+        user_id: The property `user_id`, which the broker has checked.
 
     Example:
         ```python
@@ -42,6 +46,9 @@ class RawMessage(Envelope):
     content_type: str | None = None
     content_encoding: str | None = None
     reply_to: str | None = None
+    app_id: str | None = None
+    priority: int | None = None
+    user_id: str | None = None
 
     def read(self, cls: type[T], body: bytes | str | None = None) -> T:
         """Read JSON as leniently and as exactly as `Subscription.read` does.

@@ -12,6 +12,7 @@ __all__ = [
     "NO_ID",
     "Aggregate",
     "AsyncTaskHandler",
+    "Callback",
     "Client",
     "ClientClosed",
     "Component",
@@ -40,6 +41,7 @@ __all__ = [
 _MODULE_BY_LAZY_EXPORT = {
     "Aggregate": "worker.definition.aggregate",
     "AsyncTaskHandler": "worker.definition.async_task_handler",
+    "Callback": "worker.definition.callback",
     "Client": "worker.client.client",
     "ClientClosed": "worker.client.requests",
     "Component": "worker.component",
@@ -78,6 +80,7 @@ if TYPE_CHECKING:
     from worker.composition import compose
     from worker.definition.aggregate import Aggregate
     from worker.definition.async_task_handler import AsyncTaskHandler
+    from worker.definition.callback import Callback
     from worker.definition.give_up import on_give_up
     from worker.definition.rate import Rate
     from worker.definition.retry_later import RetryLater

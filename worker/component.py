@@ -13,11 +13,13 @@ from persistence.batches.batch import Batch
 from persistence.batches.service_batch import ServiceBatch
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database
+from persistence.held.examination import Terms
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from worker import dispatch
 from worker.amqp import permissions
 from worker.definition.aggregate import Aggregate
+from worker.definition.callback import Callback
 from worker.definition.component import ComponentDefinition, as_definition
 from worker.definition.entry import Entry
 from worker.definition.service import ONLY_KEY, Service, ServiceHandler, describe_missing_view
@@ -207,8 +209,17 @@ class Component:
     def open_service_batch(self, service: Service, watch: Watch | None = None) -> ServiceBatch:
         """Create a transaction on the connection of an application service, likewise."""
         watch = watch or Watch(self.database.lock_wait_seconds)
-        hold = create_hold(service.database, self.database, watch)
+        terms = self._terms._replace(has_own_session=not isinstance(service, Callback))
+        hold = create_hold(service.database, self.database, watch, terms)
         return ServiceBatch(hold, self.settings.component_name)
+
+    @cached_property
+    def _terms(self) -> Terms:
+        """The same for all application services, which may share their connections."""
+        if not self.definition.callbacks:
+            return Terms()
+        # The watchdog ends a call before that.
+        return Terms(writes_dead_letters=True, idle_seconds=2 * self.settings.call_seconds)
 
     def service_handler(self, service: Service, batch: ServiceBatch) -> ServiceHandler:
         """Create the handler of an application service for one command, with its dependencies."""

@@ -22,6 +22,7 @@ from worker.definition.aggregate_checks import (
     check_handler_dependencies,
     warn_of_hidden_methods,
 )
+from worker.definition.callback import Callback
 from worker.definition.component import (
     ComponentDefinition,
     as_definition,
@@ -171,7 +172,8 @@ def check_service_databases(component: Component) -> None:
         SettingsError: A service would miss the hooks of the application's sessions.
         PersistenceError: Its database is not ours, forbids our tables, or is away.
     """
-    plain = [each.name for each in component.definition.services if each.database is None]
+    handled = [each for each in component.definition.services if not isinstance(each, Callback)]
+    plain = [each.name for each in handled if each.database is None]
     if plain and (hook := find_hook_of_sessionmaker()):
         raise SettingsError(
             f"SERVICES: a sessionmaker has a hook for {hook}, which {plain[0]} would miss. Pass"

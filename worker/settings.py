@@ -158,6 +158,11 @@ class Settings(BrokerSettings):
         return self.heartbeat / 2
 
     @property
+    def call_seconds(self) -> float:
+        """The time that a `Callback` may take, apart from its waits for locks: four heartbeats."""
+        return 4 * self.heartbeat
+
+    @property
     def batch_seconds(self) -> float:
         """The target duration of a batch in seconds, well below the lock and database timeouts."""
         return self.database_deadline / 8

@@ -162,7 +162,8 @@ class DeadLetterStore(InsertBuffer):
         row = self._build_row(letter)
         self._body_bytes += len(letter.command.body)
         is_large = letter.cut_row or self._body_bytes > MAX_BATCHED_BODY_BYTES
-        if is_large or self._single_rows:  # Those behind a large one keep their order.
+        # Those behind a large one keep their order. An application's transaction has one statement.
+        if (is_large or self._single_rows) and not self._transaction.is_borrowed:
             self._single_rows.append((row, letter.cut_row))
         else:
             self._rows.append(row)

@@ -71,6 +71,7 @@ class Watch:
         is_cancelled: A wait was cancelled. It must roll back, whatever its code has caught.
         holder: The transactions that it has then waited for, if the database tells.
         is_cut: Its connection was cut, because the database has not answered.
+        last_wait_at: The time of `monotonic` at which it was last seen waiting for a lock.
     """
 
     patience: float
@@ -81,6 +82,7 @@ class Watch:
     is_cancelled: bool = False
     holder: str | None = None
     is_cut: bool = False
+    last_wait_at: float = -inf
     busy_since: float = inf  # Each tick since then has found a statement running.
     mutex: Lock = field(default_factory=Lock)
 
@@ -171,6 +173,7 @@ class Attendant:
             if is_lost_from_sight or monotonic() > watch.ends_at:
                 self._cut(watch)
         for wait in map(LockWait._make, rows or ()):
+            watch_by_pid[wait.pid].last_wait_at = monotonic()
             if is_too_long(wait, watch_by_pid[wait.pid]):
                 self._cancel(watch_by_pid[wait.pid], wait)
                 return

@@ -13,7 +13,7 @@ from persistence.engine.attendant import Watch
 from persistence.engine.database import Database
 from persistence.engine.errors import CommandLocked, NotReproducible, PersistenceError
 from persistence.held import examination
-from persistence.held.examination import Facts
+from persistence.held.examination import Facts, Terms
 
 AUTOCOMMIT_MESSAGE = (
     "The code uses AUTOCOMMIT, but a command is one transaction. Remove that, or move the work to"
@@ -78,10 +78,11 @@ class HeldConnection:
         may_have_session_lock: It has asked for an advisory lock that outlasts a rollback.
     """
 
-    def __init__(self, database: Database, lender: Lender, watch: Watch) -> None:
+    def __init__(self, database: Database, lender: Lender, watch: Watch, terms: Terms) -> None:
         self.database = database
         self._lender = lender
         self._watch = watch
+        self._terms = terms
         self._driver: Any = None
         self._ending: Exception | None = None  # It ends the command, also if the code catches it.
         self._original_characteristics: dict[str, object] = {}
@@ -149,7 +150,7 @@ class HeldConnection:
 
     def _examine(self, driver: Any) -> Facts:
         was_idle = driver.info.transaction_status == TransactionStatus.IDLE
-        facts = examination.examine_postgresql(self.database, driver)
+        facts = examination.examine_postgresql(self.database, driver, self._terms)
         if not was_idle:  # A hook of the pool has begun the transaction, which must go on.
             return facts._replace(pid=0)
         if facts.pid:

@@ -10,6 +10,7 @@ from persistence.engine.attendant import Watch
 from persistence.engine.commit_guard import replacing_attributes
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
+from persistence.held.examination import Terms
 from persistence.held.hold import Hold
 from persistence.held.stand_ins import AutocommitStandIn
 
@@ -25,8 +26,8 @@ class DjangoHold(Hold):
 
     serves_repositories = False
 
-    def __init__(self, database: Database, watch: Watch, source: Any) -> None:
-        super().__init__(database, watch)
+    def __init__(self, database: Database, watch: Watch, terms: Terms, source: Any) -> None:
+        super().__init__(database, watch, terms)
         self._wrapper = sys.modules["django.db"].connections[source.alias]
         self.django_alias = source.alias
         self._driver: Any = None

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session, scoped_session, sessionmaker
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
+from persistence.held.examination import Terms
 from persistence.held.hold import Hold, current_hold, describe_ignored_error
 from persistence.held.sessions import Sessions
 from persistence.held.stand_ins import StandIn
@@ -43,8 +44,10 @@ class EngineHold(Hold):
         pool: The pool of that engine.
     """
 
-    def __init__(self, database: Database, watch: Watch, source: EngineSource) -> None:
-        super().__init__(database, watch)
+    def __init__(
+        self, database: Database, watch: Watch, terms: Terms, source: EngineSource
+    ) -> None:
+        super().__init__(database, watch, terms)
         self._source = source
         self._engine = engine_of(source)
         self._pooled: Any = None
@@ -73,7 +76,8 @@ class EngineHold(Hold):
             vars(self.pool)["connect"] = partial(_connect, self.pool)
         if isinstance(self._source, scoped_session):
             self._source.remove()  # The thread's session may have a real connection.
-            self._sessions.adopt(self._source())  # The code's `Session.commit()` means it.
+            if self._terms.has_own_session:
+                self._sessions.adopt(self._source())  # The code's `Session.commit()` means it.
         with self._sessions.following():
             yield
 
@@ -89,7 +93,16 @@ class EngineHold(Hold):
         self.flush()
         self.transactions.expect_last_commit()
         self._sessions.commit_own()
+        self._refuse_unwritten_objects_of_thread()
         super().end_code()
+
+    def _refuse_unwritten_objects_of_thread(self) -> None:
+        """Refuse what a later commit of the thread's session would write: we drop it."""
+        source = self._source
+        if not (isinstance(source, scoped_session) and source.registry.has()):
+            return
+        if source.new or source.deleted or any(map(source.is_modified, source.dirty)):
+            self.transactions.refuse_uncommitted()
 
     def close(self) -> None:
         self._sessions.close()
@@ -122,8 +135,8 @@ class PlainHold(EngineHold):
 
     has_named_database = False  # The application's own engine is all that its helpers have.
 
-    def __init__(self, database: Database, watch: Watch) -> None:
-        super().__init__(database, watch, database.plain_engine)
+    def __init__(self, database: Database, watch: Watch, terms: Terms) -> None:
+        super().__init__(database, watch, terms, database.plain_engine)
 
     def give_back(self, *, is_spoilt: bool) -> None:
         super().give_back(is_spoilt=is_spoilt or self.transactions.has_changed_session)

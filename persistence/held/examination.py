@@ -91,6 +91,20 @@ _OTHER_DATABASE_REMEDY = (
 )
 
 
+class Terms(NamedTuple):
+    """What the commands on a held connection need, beyond those of any application service.
+
+    Attributes:
+        has_own_session: The worker commits one session for the code.
+        writes_dead_letters: A command may commit together with its dead letter.
+        idle_seconds: How long a transaction may be idle, if not as long as one of ours.
+    """
+
+    has_own_session: bool = True
+    writes_dead_letters: bool = False
+    idle_seconds: float | None = None
+
+
 class Facts(NamedTuple):
     """What is known of a connection that has passed.
 
@@ -98,7 +112,7 @@ class Facts(NamedTuple):
         identity: What `read_identity` gives for our database.
         schema: The schema of our tables on PostgreSQL.
         pid: The server's process. It is 0 behind a pooler, where it may change.
-        idle_timeout: That of our own sessions.
+        idle_timeout: That of our own sessions, unless the terms name another.
     """
 
     identity: str
@@ -154,13 +168,17 @@ def examine_sqlite(database: Database, driver: Any) -> Facts:
     return Facts(knowledge.sqlite_identity)
 
 
-def examine_postgresql(database: Database, driver: Any) -> Facts:
+def examine_postgresql(database: Database, driver: Any, terms: Terms) -> Facts:
     """Check a connection of psycopg or psycopg2, likewise. This begins a transaction."""
     table = qualify(next(iter(_PRIVILEGES_BY_TABLE)), database.engine.dialect)
     (own,) = database.read_without_transaction(_SELECT_OWN_FACTS, {"table": table})
     identity, idle_timeout, schema = own
     _require_same_database(identity, read_identity(driver, "postgresql"))
     needed = [(name, each) for name, names in _PRIVILEGES_BY_TABLE.items() for each in names]
+    if terms.writes_dead_letters:
+        needed.append(("dead_letters", "INSERT"))
+    if terms.idle_seconds:
+        idle_timeout = f"{terms.idle_seconds:.0f}s"
     tables, privileges = map(list, zip(*needed, strict=True))
     with closing(driver.cursor()) as cursor:
         parameters = {"schema": schema, "tables": tables, "privileges": privileges}

@@ -16,6 +16,7 @@ from persistence.engine import errors
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database, is_own_engine
 from persistence.held.connection import HeldConnection
+from persistence.held.examination import Terms
 from persistence.held.second_connections import SecondConnections
 from persistence.held.transactions import Transactions
 
@@ -56,9 +57,10 @@ class Hold(ABC):
     has_named_database = True
     django_alias: str | None = None
 
-    def __init__(self, database: Database, watch: Watch) -> None:
+    def __init__(self, database: Database, watch: Watch, terms: Terms) -> None:
         self._watch = watch
-        self.connection = HeldConnection(database, self, watch)
+        self._terms = terms
+        self.connection = HeldConnection(database, self, watch, terms)
         self.transactions = Transactions(self.connection)
         self.second_connections = SecondConnections(self.connection, self.transactions)
         self.hooks: list[Callable[[], object]] = []

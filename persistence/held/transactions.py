@@ -80,8 +80,8 @@ _FAILED_OTHER_MESSAGE = (
     "A session is used while a statement of another one has failed. Roll that one back first."
 )
 _UNCOMMITTED_MESSAGE = (
-    "The code has returned with writes that it has not committed. Commit them, or write by"
-    " `self.session`, which the worker commits."
+    "The code has returned with writes that it has not committed. Commit them, or roll them back."
+    " The worker commits only the `self.session` of a handler."
 )
 _CONTROL_MESSAGE = (
     "The code begins or ends a transaction by SQL text. Call `commit` or `rollback` instead."

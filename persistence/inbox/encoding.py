@@ -4,6 +4,7 @@ It is a JSON object with the fields of the outcome's message. Everything else th
 personal data is a further key of that object, because every release's `forget` erases this column.
 """
 
+from base64 import b64decode, b64encode
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -16,6 +17,7 @@ from persistence.stored_messages import OutgoingMessage
 _FURTHER_EVENTS_KEY = "events"
 # `republish` sends the events under the key above, and must not send these.
 _PRIVATE_EVENTS_KEY = "private_events"
+ANSWERS_KEY = "answers"
 
 
 class Subject(NamedTuple):
@@ -23,6 +25,18 @@ class Subject(NamedTuple):
 
     type: str
     id: str
+
+
+class Answer(NamedTuple):
+    """A publication for the caller of a foreign event, which a repeated call gets again.
+
+    Attributes:
+        has_id_of_call: Its `correlation_id` is that of the call.
+    """
+
+    body: bytes
+    properties: dict[str, Any]
+    has_id_of_call: bool
 
 
 class Details(NamedTuple):
@@ -39,6 +53,7 @@ class Details(NamedTuple):
         exchange: For a command that was made of a foreign event, the exchange of that event.
         routing_key: The routing key of that event.
         private_events: The events of aggregates with `publish=False`. They are never sent.
+        answers: What it has sent to the `reply_to` of its foreign event.
     """
 
     further_events: Sequence[OutgoingMessage] = ()
@@ -51,6 +66,7 @@ class Details(NamedTuple):
     exchange: str | None = None
     routing_key: str | None = None
     private_events: Sequence[OutgoingMessage] = ()
+    answers: Sequence[Answer] = ()
 
 
 NO_DETAILS = Details()
@@ -78,6 +94,8 @@ def encode_outcome(
     stored[_FURTHER_EVENTS_KEY] = [event._asdict() for event in details.further_events]
     if details.private_events:
         stored[_PRIVATE_EVENTS_KEY] = [event._asdict() for event in details.private_events]
+    if details.answers:
+        stored[ANSWERS_KEY] = list(map(_encode_answer, details.answers))
     if details.follow_up_ids:
         stored["follow_up_ids"] = list(map(str, details.follow_up_ids))
     if details.error:
@@ -108,7 +126,16 @@ def decode_details(stored: Mapping[str, Any]) -> Details:
         exchange=stored.get("exchange"),
         routing_key=stored.get("routing_key"),
         private_events=list(map(OutgoingMessage.from_stored, stored.get(_PRIVATE_EVENTS_KEY, ()))),
+        answers=list(map(_decode_answer, stored.get(ANSWERS_KEY, ()))),
     )
+
+
+def _encode_answer(answer: Answer) -> dict[str, Any]:
+    return answer._asdict() | {"body": b64encode(answer.body).decode()}
+
+
+def _decode_answer(stored: Mapping[str, Any]) -> Answer:
+    return Answer(b64decode(stored["body"]), stored["properties"], stored["has_id_of_call"])
 
 
 def has_all_events(stored: Mapping[str, Any]) -> bool:

@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
-from persistence.inbox.encoding import Subject, decode_details
+from persistence.inbox.encoding import ANSWERS_KEY, Subject, decode_details
 from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
 from persistence.inbox.store import IS_LISTED_ENTRY
@@ -49,6 +49,10 @@ class _Outcomes(ErasableData):
             )
         )
 
+    def _may_mention(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        has_encoded_body = f'"{ANSWERS_KEY}":' in (row.outcome or "")
+        return has_encoded_body or super()._may_mention(row, search)
+
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         outcome = parse_column(row.outcome) or {}
         related_ids = [outcome.get(key) for key in ("aggregate_id", "cause_id", "follow_up_ids")]
@@ -62,6 +66,7 @@ class _Outcomes(ErasableData):
         for message in (*first, *details.further_events, *details.private_events):
             properties = message._asdict()
             finds.append(search.is_in_outgoing_message(properties.pop("body"), properties))
+        finds += [search.is_in_message(each.body, each.properties) for each in details.answers]
         return any(finds)
 
     def _redacted_columns(self, row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:

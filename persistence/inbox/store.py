@@ -1,6 +1,6 @@
 """The inbox: the known commands, so that each takes effect once, even if it is repeated."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 from functools import cache
 from typing import Any, NamedTuple
@@ -17,7 +17,14 @@ from persistence.engine.queries import (
     ColumnInListCondition,
     uuid_sort_key,
 )
-from persistence.inbox.encoding import NO_DETAILS, Details, Subject, encode_outcome
+from persistence.inbox.encoding import (
+    NO_DETAILS,
+    Answer,
+    Details,
+    Subject,
+    decode_details,
+    encode_outcome,
+)
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import further_subjects, inbox
 
@@ -102,15 +109,26 @@ class Inbox:
         """Return a command's outcome from the inbox. Raise `ConcurrentWrite` if its row changed."""
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
+        stored = self._read_outcome_column(entry)
+        outcome = OutgoingMessage.from_stored(stored) if stored else None
+        # For the next call. This takes no more memory, because the caller keeps the outcome too.
+        self._entries[entry.command_id] = entry._replace(outcome=outcome)
+        return outcome
+
+    def answers(self, entry: InboxEntry) -> Sequence[Answer]:
+        """Return what a command has answered to its caller, likewise."""
+        if entry.command_id in self._recorded:
+            return entry.details.answers
+        return decode_details(self._read_outcome_column(entry) or {}).answers
+
+    def _read_outcome_column(self, entry: InboxEntry) -> dict[str, Any] | None:
         rows = self._transaction.read(
             _SELECT_COMMAND_OUTCOME, {"component": self._component_name, **entry._asdict()}
         )
         if not rows:
             raise ConcurrentWrite("Another transaction has changed a command of this batch.")
-        outcome = rows[0].outcome and OutgoingMessage.from_stored(rows[0].outcome)
-        # For the next call. This takes no more memory, because the caller keeps the outcome too.
-        self._entries[entry.command_id] = entry._replace(outcome=outcome)
-        return outcome
+        stored: dict[str, Any] | None = rows[0].outcome
+        return stored
 
     def record(self, entry: InboxEntry) -> None:
         """Add or replace an entry. It keeps the hash of its event, which later attempts lack."""

@@ -25,6 +25,9 @@ from persistence.search.personal_data import MessageData, parse_column
 from persistence.tables import outbox_publications
 
 MESSAGE_KIND_PUBLICATION = "publication"
+# Stands for the exchange "" where a callback feeds a queue by it. Under "" itself are the answers,
+# which have fewer promises. RabbitMQ, too, gives the default exchange this name.
+WORK_QUEUES = "amq.default"
 
 _columns = outbox_publications.c
 

@@ -85,7 +85,11 @@ _CODE_IN_ERROR = re.compile(
 )
 
 # The properties and headers that hold only names, versions or times.
-_OWN_PROPERTIES = ("type", "content_type", "content_encoding", "timestamp", "sent-as")
+_OWN_PROPERTIES = (
+    *("type", "content_type", "content_encoding", "timestamp", "sent-as"),
+    *("delivery_mode", "expiration", "priority"),
+    "encoded",  # It only repeats the others.
+)
 _SENDER_PROPERTIES = ("user_id", "app_id", "reply_to")  # the same in all messages of a service
 _OWN_HEADER = re.compile(
     r"(schema|expected|new|aggregate)-version|aggregate-type|type|deliver-at|x-delay"

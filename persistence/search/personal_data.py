@@ -63,7 +63,7 @@ class PersonalData:
             owned = []
             quoting = []
             for row in page:
-                if not search.may_be_in(*row[: len(self._columns)]):
+                if not self._may_mention(row, search):
                     continue
                 if self._has_value(row, search):
                     owned.append(row)
@@ -93,6 +93,9 @@ class PersonalData:
         current = connection.execute(query.with_for_update()).first()
         if current and (changes := self._redacted_columns(current, search)):
             connection.execute(self._table.update().where(is_row).values(changes))
+
+    def _may_mention(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        return search.may_be_in(*row[: len(self._columns)])
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         return search.is_in_values(*row[: len(self._columns)])

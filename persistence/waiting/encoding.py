@@ -139,6 +139,10 @@ _EVENT = "retry-event"  # marks a body as a foreign event, which is never a comm
 _PUBLISHED_TYPE = "retry-type"
 # A foreign event is stored without the property `reply_to`, so that no outcome is sent there.
 _PUBLISHED_REPLY_TO = "retry-reply-to"
+_PUBLISHED_PRIORITY = "retry-priority"
+# The message of a callback is stored as a foreign event, with these two objects.
+_DELIVERY = "retry-delivery"  # its encoded properties, and whether it was redelivered
+_COMMAND = "retry-command"  # the JSON of its command, which has only an id and a key
 _INTERNAL = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 # In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
 _DEFAULTS = "retry-defaults"
@@ -155,7 +159,7 @@ _REPLAY_ORDER = "retry-origin"
 _OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _QUEUE, _EVENT, _INTERNAL)
 _OF_COMMANDS = (
     *(_ATTEMPT, _FIRST, _HISTORY, _REPLAY_ORDER, *_OF_ORIGIN),
-    *(_DEFAULTS, _LAST, _GIVEN_UP, _GIVE_UP_REASON, _ERROR),
+    *(_DEFAULTS, _LAST, _GIVEN_UP, _GIVE_UP_REASON, _ERROR, _PUBLISHED_REPLY_TO),
 )
 
 
@@ -220,6 +224,19 @@ class RetryHeaders:
     def published_reply_to(self) -> str | None:
         return _text_or_none(self._headers.get(_PUBLISHED_REPLY_TO))
 
+    @property
+    def published_priority(self) -> int | None:
+        priority = self._headers.get(_PUBLISHED_PRIORITY)
+        return priority if isinstance(priority, int) else None
+
+    @property
+    def delivery(self) -> dict[str, Any]:
+        return _object_or_empty(self._headers.get(_DELIVERY))
+
+    @property
+    def command(self) -> dict[str, Any]:
+        return _object_or_empty(self._headers.get(_COMMAND))
+
     def published_type(self, stored_type: str | None) -> object:
         return self._headers.get(_PUBLISHED_TYPE, stored_type)
 
@@ -253,6 +270,10 @@ def _text_or_none(value: object) -> str | None:
     return None if value is None else str(value)
 
 
+def _object_or_empty(value: object) -> dict[str, Any]:
+    return value if isinstance(value, dict) else {}
+
+
 # This is asked of each message in the queue, so it runs no Python code.
 claimed_attempt_number: Callable[[Mapping[str, Any]], object] = methodcaller("get", _ATTEMPT)
 
@@ -273,6 +294,9 @@ class _Changes(TypedDict, total=False):
     default_paths: Annotated[str, _DEFAULTS]
     published_type: Annotated[str | None, _PUBLISHED_TYPE]
     published_reply_to: Annotated[str, _PUBLISHED_REPLY_TO]
+    published_priority: Annotated[int, _PUBLISHED_PRIORITY]
+    delivery: Annotated[dict[str, Any], _DELIVERY]
+    command: Annotated[dict[str, Any], _COMMAND]
 
 
 def encode_headers(**changes: Unpack[_Changes]) -> dict[str, Any]:
@@ -338,6 +362,7 @@ def role_in_search(name: str) -> HeaderRole | None:
         _ROUTING_KEY: HeaderRole.NAME,
         _PUBLISHED_REPLY_TO: HeaderRole.SENDER,
         _CAUSE: HeaderRole.ID,
+        _COMMAND: HeaderRole.ID,
         _SCHEDULE: HeaderRole.SCHEDULE,
     }
     return roles.get(name, HeaderRole.OWN) if is_retry_header(name) else None

@@ -9,7 +9,7 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.contention import Contention
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
-from worker.processing.decoding import CommandDecoder, MessageBatch
+from worker.processing.decoding import CommandDecoder, MessageBatch, MessageDecoder
 from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.processor import Processor
 from worker.processing.scheduler import SchedulePlanner, Scheduler
@@ -29,9 +29,10 @@ class LoopParts:
         locks: LongLocks | None = None,
         activity: Activity | None = None,
         processor_class: type[Processor] = Processor,
+        decoder: MessageDecoder | None = None,
     ) -> None:
         settings = component.settings
-        decoder = CommandDecoder(component.codec, settings.max_message_bytes)
+        decoder = decoder or CommandDecoder(component.codec, settings.max_message_bytes)
         self.intake = FakeIntake() if intake is None else intake
         self.sizer = sizer or BatchSizer(settings.batch_size, 10)
         self.locks = locks or (ActiveConsumerLocks() if settings.keeps_order else LongLocks())

@@ -17,6 +17,7 @@ from worker.amqp.url import (
     build_connection_parameters,
     choose_reachable_broker_url,
 )
+from worker.amqp.wire import VirtualHost
 from worker.runtime.exceptions import BrokerAlarm, BrokerUnavailable
 
 # Short, because the work of the primary connection waits meanwhile.
@@ -110,6 +111,11 @@ class Broker(AbstractContextManager["Broker"]):
     def version(self) -> str:
         """The RabbitMQ version of the connected node, or `unknown`."""
         return str((self._connection.server_properties or {}).get("version", "unknown"))
+
+    @property
+    def virtual_host(self) -> VirtualHost:
+        connection = self._connection
+        return VirtualHost.of(connection.server_properties, connection.params.virtual_host)
 
     @property
     def blocked(self) -> bool:

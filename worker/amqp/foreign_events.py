@@ -27,7 +27,11 @@ _BROKER_HEADER_PATTERN = re.compile(
 
 
 def as_foreign_event(
-    message: ReceivedMessage, exchange: str, routing_key: str, queue: str | None = None
+    message: ReceivedMessage,
+    exchange: str,
+    routing_key: str,
+    queue: str | None = None,
+    priority: int | None = None,
 ) -> ReceivedMessage:
     """Return an event as its dead letter would hold it, with our headers that name its origin.
 
@@ -40,6 +44,8 @@ def as_foreign_event(
     headers |= encode_headers(origin=origin, is_foreign_event=True, is_internal=True)
     if message.reply_to:
         headers |= encode_headers(published_reply_to=message.reply_to)
+    if priority is not None:
+        headers |= encode_headers(published_priority=priority)
     event = message._replace(headers=headers, reply_to=None, is_stored=True)
     return message_from_stored_command(event.to_stored_command())._replace(size=message.size)
 
@@ -81,24 +87,32 @@ def raw_message_of(event: ReceivedMessage) -> RawMessage:
         content_type=event.content_type,
         content_encoding=event.content_encoding,
         reply_to=event.retry_headers.published_reply_to,
+        app_id=event.app_id,
+        priority=event.retry_headers.published_priority,
+        user_id=event.user_id,
     )
+
+
+def is_broker_header(name: str) -> bool:
+    return bool(_BROKER_HEADER_PATTERN.fullmatch(name))
 
 
 def _published_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
     return {
         name: value
-        for name, value in _to_json_object(headers, _MAX_HEADER_DEPTH).items()
-        if not (is_retry_header(name) or _BROKER_HEADER_PATTERN.fullmatch(name))
+        for name, value in to_json_object(headers).items()
+        if not (is_retry_header(name) or is_broker_header(name))
     }
 
 
-def _to_json_object(table: Mapping[Any, Any], depth: int) -> dict[str, Any]:
+def to_json_object(table: Mapping[Any, Any], depth: int = _MAX_HEADER_DEPTH) -> dict[str, Any]:
+    """Return a table of AMQP as JSON values. Bytes, decimals and times become text."""
     return {to_storable_text(name): _to_json_value(value, depth) for name, value in table.items()}
 
 
 def _to_json_value(value: object, depth: int) -> object:
     if isinstance(value, dict) and depth:
-        return _to_json_object(value, depth - 1)
+        return to_json_object(value, depth - 1)
     if isinstance(value, list) and depth:
         return [_to_json_value(item, depth - 1) for item in value]
     if isinstance(value, float):

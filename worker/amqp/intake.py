@@ -11,6 +11,7 @@ from pika.channel import Channel
 
 from worker.amqp.broker import Broker
 from worker.amqp.foreign_events import as_foreign_event
+from worker.amqp.verbatim import keep_delivery
 from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.runtime.exceptions import BrokerUnavailable
 
@@ -261,7 +262,9 @@ class EventIntake(Intake):
     ) -> ReceivedMessage:
         # No header is trimmed, because any of them may hold the id.
         message = message._replace(headers=properties.headers or {})
-        return as_foreign_event(message, method.exchange, method.routing_key, self._foreign_queue)
+        return as_foreign_event(
+            message, method.exchange, method.routing_key, self._foreign_queue, properties.priority
+        )
 
 
 class ForeignQueueIntake(EventIntake):
@@ -344,6 +347,18 @@ class ForeignQueueIntake(EventIntake):
         self._newest_tag = method.delivery_tag
         if method.redelivered and method.delivery_tag <= self._prefetch:
             self._last_suspect_tag = method.delivery_tag
+
+
+class CallbackIntake(ForeignQueueIntake):
+    """An intake of the queue of a callback, which gets each delivery as it has arrived."""
+
+    def _add_envelope(
+        self, message: ReceivedMessage, method: Any, properties: BasicProperties
+    ) -> ReceivedMessage:
+        event = super()._add_envelope(message, method, properties)
+        return keep_delivery(
+            event, vars(properties)["wire_bytes"], is_redelivered=method.redelivered
+        )
 
 
 def listen_to_exchange(

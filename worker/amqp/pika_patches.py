@@ -37,7 +37,7 @@ _ARRAY_AND_TABLE_TYPE_CODES = (b"A", b"F")
 def patch_pika_to_tolerate_bad_headers() -> None:
     """Patch pika to replace undecodable headers with a marker, instead of raising an error.
 
-    Decoded properties also get the attribute `wire_bytes`, their encoded size.
+    Decoded properties also get the attribute `wire_bytes`, which has them as they have arrived.
     """
     setattr(data, _PIKA_DECODE_TABLE_FUNCTION_NAME, _tolerant_decode_amqp_table)
     setattr(data, _PIKA_DECODE_VALUE_FUNCTION_NAME, _tolerant_decode_amqp_value)
@@ -65,7 +65,7 @@ def _tolerant_decode_properties(
         _original_decode_properties(self, encoded, offset)
     except Exception:  # The flags or the lengths do not match the data.
         vars(self).update(vars(BasicProperties(headers={UNREADABLE_HEADER_MARKER: True})))
-    self.wire_bytes = len(encoded)  # type: ignore[attr-defined]  # not an attribute of pika's
+    self.wire_bytes = encoded[offset:]  # type: ignore[attr-defined]  # not an attribute of pika's
     return self
 
 

@@ -21,3 +21,10 @@ OUTAGE_REPLY_CODES = {
     AMQP_RESOURCE_ERROR,
     AMQP_NOT_ALLOWED,
 }
+# Refusals of one method, which close only its channel.
+CHANNEL_REPLY_CODES = {
+    AMQP_ACCESS_REFUSED,
+    AMQP_NOT_FOUND,
+    AMQP_RESOURCE_LOCKED,
+    AMQP_PRECONDITION_FAILED,
+}

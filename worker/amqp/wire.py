@@ -131,6 +131,16 @@ class ReceivedMessage(NamedTuple):
         """Whether the body is a foreign event, and not a command."""
         return self.is_stored and RetryHeaders(self.headers).is_foreign_event
 
+    @property
+    def callback_command(self) -> dict[str, Any]:
+        """The JSON of the command of a callback's message. It is empty for any other message."""
+        return self.retry_headers.command if self.is_foreign_event else {}
+
+    @property
+    def command_headers(self) -> dict[str, Any]:
+        """The headers that steer a command. Those of a callback's message are not meant for us."""
+        return {} if self.is_stored and self.is_foreign_event else self.headers
+
     def to_stored_command(self, **extra_headers: object) -> StoredCommand:
         """Convert the command to the form in which the database keeps it for a later attempt."""
         properties = {
@@ -171,7 +181,7 @@ def message_from_pika(
         if is_odd and name not in _ALWAYS_KEPT_HEADERS:
             del headers[name]
     texts = _read_text_properties(raw, headers)
-    properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
+    properties_bytes = len(raw.get("wire_bytes", b""))  # Set only if they came from the broker.
     if properties_bytes > HEADER_TRIMMING_THRESHOLD_BYTES or len(headers) > MAX_HEADERS_PER_MESSAGE:
         preferred = {name: headers[name] for name in priority_headers if name in headers}
         headers = _trim_headers(preferred | headers)
@@ -257,9 +267,15 @@ class AmqpMessage(NamedTuple):
     properties: BasicProperties
 
 
-def amqp_properties_for_publication(properties: Mapping[str, Any], app_id: str) -> BasicProperties:
-    """Build the AMQP properties of a publication from the stored ones."""
-    return BasicProperties(delivery_mode=DeliveryMode.Persistent, app_id=app_id, **properties)
+class VirtualHost(NamedTuple):
+    """The place to which a connection leads, whichever address and node it has taken."""
+
+    cluster_name: object
+    name: str
+
+    @classmethod
+    def of(cls, server_properties: Mapping[str, Any] | None, name: str) -> VirtualHost:
+        return cls((server_properties or {}).get("cluster_name"), name)
 
 
 def amqp_properties_for_outbox_message(message: OutgoingMessage, app_id: str) -> BasicProperties:

@@ -223,7 +223,7 @@ def _run_with_metrics_and_watchdog(
                 component_name,
                 health.find_database_problem,
                 task_types=codec.task_class_by_type,
-                publication_exchanges=component.definition.publication_exchanges,
+                publication_exchanges=component.definition.relayed_exchanges,
             )
         )
         metrics.add_callback_counter(

@@ -2,13 +2,15 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import NoReturn
 
 from persistence.config.project import source_package_names
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
 from worker.composition import import_definition
 from worker.runtime import sentry
-from worker.runtime.logs.logger import configure_logs
+from worker.runtime.logs.logger import configure_logs, log
+from worker.runtime.logs.output import exit_immediately
 from worker.settings import Settings, read_settings
 
 
@@ -38,6 +40,16 @@ def start_project(process_name: str) -> Settings:
     finally:  # The project may have configured `logging` or structlog since.
         configure_logs(settings.log_level, settings.log_format, process_name, packages)
     return settings
+
+
+def start_project_and_exit() -> NoReturn:
+    """Be the short-lived process that runs `ON_START` again. Wait for none of its threads."""
+    try:
+        start_project("declare")
+    except BaseException:  # The project's code can raise anything.
+        log.exception("ON_START has raised")
+        exit_immediately(1)
+    exit_immediately(0)
 
 
 @contextmanager

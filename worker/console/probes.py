@@ -80,7 +80,7 @@ class DatabaseProbe:
                 subscriptions = self._component.definition.subscriptions
                 event_findings = check_ignored_events(self._database, name, subscriptions)
                 report.add_findings(BACKLOG_CHECK_SUBJECT, event_findings)
-                if exchanges := self._component.definition.publication_exchanges:
+                if exchanges := self._component.definition.relayed_exchanges:
                     late = check_publications(self._database, name, exchanges)
                     report.add_findings(BACKLOG_CHECK_SUBJECT, late)
             sample.oldest_waiting = read_longest_wait_seconds(self._database, name)

@@ -23,6 +23,7 @@ from worker.component import Component
 from worker.composition import check_service_databases
 from worker.consumer.arrivals import Arrivals
 from worker.consumer.batcher import Batcher
+from worker.consumer.call_attendant import CallAttendant
 from worker.consumer.contention import Contention
 from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
@@ -43,6 +44,7 @@ from worker.processing.processor import Processor
 from worker.processing.scheduler import SchedulePlanner, Scheduler
 from worker.processing.transaction import BatchResult
 from worker.processing.translation import EventTranslator
+from worker.runtime.declaring import Declarer
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logs.error_records import report_failed_attempt
@@ -58,6 +60,7 @@ DRAIN_POLL_SECONDS = 0.05
 URGENT_POLL_SECONDS = 0.05
 # A random time in this range, so that consumers do not act in step.
 RECONNECT_DELAY_RANGE_SECONDS = (0.1, 0.5)
+MAX_BRIEF_PAUSE_SECONDS = 0.3
 
 BatchSource = Batcher | DeadLetterQueue | QueueReader
 
@@ -87,13 +90,23 @@ class Consumer:
             announce_new_exchange, settings.open_database, settings.component_name
         )
         self._topology = TopologyDeclarer(settings, "queue", on_missing_exchange)
-        self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
+        self._declarer = Declarer(is_needed=component.definition.declares_again)
+        self._retry_broker = OutageRetrier(
+            health.broker_outage,
+            BrokerUnavailable,
+            # Messages for a queue that is not declared again are lost, so it tries more often.
+            partial(_pause_briefly, pause) if self._declarer.is_needed else pause,
+        )
         self._is_after_broker_outage = False
+        self._has_been_connected = False
         self._lock = ConsumerLock(settings, pause)
         self._takeover = Takeover(settings, database, self._lock, health, pause)
 
         self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
-        self._processor = Processor(component, health.activity, pause.keep_alive_if_due)
+        self._attendant = CallAttendant(settings, pause, self._lock, stop, health.activity)
+        self._processor = Processor(
+            component, health.activity, pause.keep_alive_if_due, self._attendant
+        )
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._known_locks = ActiveConsumerLocks() if settings.keeps_order else LongLocks()
         self._translator = EventTranslator(component, UnmatchedEventLog())
@@ -127,6 +140,7 @@ class Consumer:
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
                 self._consume_on_one_connection(broker)
+                self._has_been_connected = True
                 if not self._stop:
                     self._pause(uniform(*RECONNECT_DELAY_RANGE_SECONDS))  # noqa: S311 - not a secret
         log.info("stopped")
@@ -134,6 +148,9 @@ class Consumer:
     def _consume_on_one_connection(self, broker: Broker) -> None:
         """Consume on one broker connection until a stop, or until it or the lock is lost."""
         self._health.record_connection(broker)
+        self._attendant.note_connection(broker)
+        if self._has_been_connected or self._is_after_broker_outage:
+            self._declarer.note_reconnect()
         try:
             with broker:
                 self._become_active(broker)
@@ -433,7 +450,9 @@ class Consumer:
         bindings = component.definition.bindings
         own = OwnQueue(self._settings, bindings)
         foreign = [
-            ForeignQueue(component, name, self._health.activity, self._database_outage)
+            ForeignQueue(
+                component, name, self._health.activity, self._database_outage, self._declarer
+            )
             for name in component.definition.foreign_queues
         ]
         SubscriptionMonitor(component, self._translator.counts, own, foreign).register(self._health)
@@ -484,3 +503,7 @@ class Consumer:
         return Deliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )
+
+
+def _pause_briefly(pause: Pause, seconds: float) -> None:
+    pause(min(seconds, MAX_BRIEF_PAUSE_SECONDS))

@@ -83,7 +83,7 @@ class Contention:
         if not policy.locked_kinds or item.incoming:
             return False
         # By the type: a message of which its class made no command must keep its place, too.
-        version = read_schema_version(item.message.headers) or 1
+        version = read_schema_version(item.message.command_headers) or 1
         owner = self._component.aggregate_for_type(item.message.type or "", version)
         return owner is not None and owner.name in policy.locked_kinds
 

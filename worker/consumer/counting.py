@@ -128,7 +128,7 @@ class SenderCounter:
         """Add processed commands to the counts by sender, leaving out republished retries."""
         messages = [each.message for each in commands if each.command is not None]
         self._new_counts.update(
-            (m.type, read_schema_version(m.headers), m.app_id, m.user_id)
+            (m.type, read_schema_version(m.command_headers), m.app_id, m.user_id)
             for m in messages
             if not (m.headers and is_legacy_retry_message(m))
         )

@@ -11,7 +11,7 @@ from persistence.processes.reports import ForeignQueueReport, ForeignQueueState
 from persistence.write_probe import check_waiting_commands_writable
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_queue
-from worker.amqp.intake import EventIntake, ForeignQueueIntake
+from worker.amqp.intake import CallbackIntake, EventIntake, ForeignQueueIntake
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_NOT_FOUND, AMQP_PRECONDITION_FAILED
 from worker.amqp.topology import DeclarationStatus, inspect_declaration
 from worker.component import Component
@@ -23,6 +23,7 @@ from worker.consumer.takeover import (
     max_wait_seconds,
 )
 from worker.runtime.activity import Activity
+from worker.runtime.declaring import Declarer
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
@@ -48,7 +49,12 @@ class ForeignQueue:
     loss_event = "cannot read a foreign queue"
 
     def __init__(
-        self, component: Component, name: str, activity: Activity, outage: DatabaseOutage
+        self,
+        component: Component,
+        name: str,
+        activity: Activity,
+        outage: DatabaseOutage,
+        declarer: Declarer,
     ) -> None:
         self.name = name
         self.report = ForeignQueueReport(name)
@@ -56,6 +62,9 @@ class ForeignQueue:
         self._database = component.database
         self._activity = activity
         self._outage = outage
+        self._declarer = declarer
+        is_of_callback = name in component.definition.callback_queues
+        self._intake_class = CallbackIntake if is_of_callback else ForeignQueueIntake
         self._logged = LoggedErrors()
         self._poll_at = 0.0
         self._free_since: float | None = None
@@ -93,6 +102,8 @@ class ForeignQueue:
             self._set_state(ForeignQueueState.STREAM)
             reason = "it is a stream; only classic queues and quorum queues can be read"
             raise BrokerUnavailable(reason, error.code) from error
+        if error.code == AMQP_NOT_FOUND:
+            self._declarer.note_missing()
         self._set_state(_STATE_BY_REPLY_CODE.get(error.code, ForeignQueueState.FAILING))
 
     def forget_connection(self) -> None:
@@ -150,7 +161,7 @@ class ForeignQueue:
     def _subscribe(self, broker: Broker, status: DeclarationStatus) -> EventIntake:
         now = self._database.last_known_time().timestamp()
         ready_count = status.messages if status.exists else None
-        intake = ForeignQueueIntake(broker, self.name, self._settings.prefetch_count, ready_count)
+        intake = self._intake_class(broker, self.name, self._settings.prefetch_count, ready_count)
         if status.consumers:
             self._warn_once("another consumer stays on the queue: the order is not certain")
         if ready_count is None:

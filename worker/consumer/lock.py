@@ -137,6 +137,12 @@ class ConsumerLock:
             self._pause(LOCK_POLL_SECONDS)
         raise NotActive("another consumer is active")
 
+    def renew_if_due(self) -> None:
+        """Keep the lock's session alive, without waiting. `ensure_held` deals with a loss."""
+        if monotonic() >= self._next_check_at:
+            with suppress(PersistenceError):
+                self.acquire()
+
     def request_check(self) -> None:
         """Make the next `ensure_held` verify the consumer lock at once, after a database error."""
         self._next_check_at = 0.0

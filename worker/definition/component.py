@@ -14,6 +14,7 @@ from domain.messages import Command, Task
 from domain.publication import checked_name
 from persistence.application import MetaData
 from persistence.mapping import Mapping
+from persistence.outbox.publications import WORK_QUEUES
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import (
@@ -22,6 +23,7 @@ from worker.amqp.declarations import (
     subscription_queue_declaration,
 )
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
+from worker.definition.callback import Callback
 from worker.definition.entry import Entry
 from worker.definition.misnamed_lists import check_names_of_lists
 from worker.definition.reaction import Reaction
@@ -47,7 +49,7 @@ class ComponentDefinition:
         services: The entries of `SERVICES`.
         task_handlers: The classes in `TASK_HANDLERS`.
         schedules: The entries of `SCHEDULES`.
-        subscriptions: The entries of `SUBSCRIPTIONS`.
+        subscriptions: The entries of `SUBSCRIPTIONS`, and one for each `Callback`.
         reactions: The functions in `REACTIONS`.
         on_start: The functions in `ON_START`.
         harmless_triggers: The names in `HARMLESS_TRIGGERS`.
@@ -71,6 +73,31 @@ class ComponentDefinition:
                     f"AGGREGATES lists the application service {entry.name}. Move it to SERVICES."
                 )
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
+        subscriptions = [*self.subscriptions]
+        subscriptions += [
+            each.subscription for each in self.callbacks if each.subscription not in subscriptions
+        ]
+        object.__setattr__(self, "subscriptions", tuple(subscriptions))
+
+    @property
+    def callbacks(self) -> list[Callback]:
+        return [each for each in self.services if isinstance(each, Callback)]
+
+    @property
+    def callback_queues(self) -> set[str]:
+        return {each.queue for each in self.callbacks}
+
+    @property
+    def relayed_exchanges(self) -> tuple[str, ...]:
+        """The names under which publications are stored, each with a publisher in the relay."""
+        feeds_queues = self.callbacks and "" in self.publication_exchanges
+        further = [WORK_QUEUES] if feeds_queues else []
+        return tuple(dict.fromkeys([*self.publication_exchanges, *further]))
+
+    @property
+    def declares_again(self) -> bool:
+        """Whether `ON_START` may declare something that the component needs on the broker."""
+        return bool(self.on_start and (self.foreign_queues or self.publication_exchanges))
 
     @property
     def entries(self) -> tuple[Entry, ...]:
@@ -107,6 +134,7 @@ class ComponentDefinition:
         """The names of the modules that define its handlers and functions."""
         code: list[Any] = [entry.handler for entry in self.entries]
         code += self.task_handlers
+        code += [called_function(each.function) for each in self.callbacks]
         code += [called_function(each.function) for each in self.schedules]
         code += [called_function(each.function) for each in self.subscriptions]
         code += [called_function(each.function) for each in self.reactions]

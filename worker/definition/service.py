@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from datetime import datetime
 from functools import cached_property
+from types import ModuleType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 from uuid import UUID
 
@@ -45,7 +46,7 @@ from worker.settings import Settings
 
 ONLY_KEY = "all"  # stands for the key of an application service that has none
 
-_REQUIRED: Any = object()
+REQUIRED: Any = object()
 _RESERVED_NAMES = frozenset({"commands", "context", "done", "handle", "now", "session"})
 # Error texts avoid `key=`, because the log masks the text after it as a secret.
 _KEY_ADVICE = (
@@ -186,6 +187,8 @@ class Service(Entry):
             `connection`. Each command is one transaction on it, with its driver, role, hooks and
             settings. It must lead to the database of `DATABASE_URL`. By default, that gets a plain
             engine, which the application's own sessions do not share.
+        early_calls: With a `database`, allow calls to other systems after the code's commit,
+            although these cannot see it yet. Otherwise such a call makes a dead letter.
 
     Raises:
         DefinitionError: A class has a mistake, or the commands do not all have the key.
@@ -212,11 +215,12 @@ class Service(Entry):
         self,
         name: str,
         handler: type[ServiceHandler],
-        key: str | None = _REQUIRED,
+        key: str | None = REQUIRED,
         metadata: MetaData | None = None,
         dependencies: Dependencies | None = None,
         schemas: Schemas = (),
         database: object = None,
+        early_calls: bool = False,
     ) -> None:
         _check_arguments(name, handler, key, metadata, schemas)
         if database is not None and not is_database_of_application(database):
@@ -226,13 +230,14 @@ class Service(Entry):
             )
         self.name = name
         self.database = database
+        self.early_calls = early_calls
         self.handler = handler
         self.keys = () if key is None else (key,)
         self.others = {}
         self.dependencies = dependencies
         self.schemas = schemas
         self._check_handler()
-        self.commands = command_module_of(handler)
+        self.commands = self._find_command_module()
         self._events = self._generate_events(key)
         self._check_events()
         self._event_factories = factories_by_domain_event(self._events)
@@ -295,6 +300,9 @@ class Service(Entry):
             )
         return factory.create(domain_event, key, command.command_id)
 
+    def _find_command_module(self) -> ModuleType:
+        return command_module_of(self.handler)
+
     def _generate_events(self, key: str | None) -> list[type[Event]]:
         own_field = None if key == "command_id" else key  # Every event has that field.
         events = generate_service_events(self.handler, own_field, self.id_type)
@@ -336,7 +344,7 @@ def _check_arguments(name: str, handler: Any, key: object, metadata: object, sch
             f"SERVICES: the handler of {name} must be a class that extends `ServiceHandler`."
         )
     class_checks.check_names_are_not_hidden(handler, ServiceHandler, _RESERVED_NAMES)
-    if key is _REQUIRED:
+    if key is REQUIRED:
         raise SettingsError(f"SERVICES: {name} has no `key`. {_KEY_ADVICE}")
     if not isinstance(key, str | None):
         raise SettingsError(

@@ -56,7 +56,7 @@ grant, revoke" would lose its last two. Shards cannot use `NO_ID`.
 
 NO_ID_ON_SHARDS = "Shards need an id to agree which of them keeps a message. Let `id` return one."
 
-_IdOf = Callable[[_EventT], object] | Literal[_NoId.NO_ID] | None
+IdOf = Callable[[_EventT], object] | Literal[_NoId.NO_ID] | None
 
 
 @dataclass
@@ -149,7 +149,7 @@ class Subscription:
     function: Callable[[Any], Command | None]
     _: KW_ONLY
     version: int | None = 1
-    id: _IdOf[Any] = None
+    id: IdOf[Any] = None
     key: str | None = None
     event_class: type[Any] = field(init=False)
     queue: str | None = field(init=False)
@@ -163,7 +163,7 @@ class Subscription:
         function: Callable[[_EventT], Command | None],
         *,
         version: int | None = 1,
-        id: _IdOf[_EventT] = None,
+        id: IdOf[_EventT] = None,
         key: str | None = None,
     ) -> None:
         _check_amqp_name(exchange, "exchange")
@@ -191,7 +191,7 @@ class Subscription:
         cls,
         queue: str,
         function: Callable[[_EventT], Command | None],
-        id: _IdOf[_EventT] = None,
+        id: IdOf[_EventT] = None,
     ) -> Subscription:
         """Return an entry that reads a queue of another system.
 

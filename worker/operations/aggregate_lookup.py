@@ -138,7 +138,7 @@ def find_aggregate(component: Component, stored: StoredCommand) -> AggregateRefe
         return _aggregate_of_event(component, stored.properties.get("headers"))
     is_safe = isinstance(stored, DeadMessage) and stored.kind not in UNSAFE_DEAD_LETTER_KINDS
     event = stored_foreign_event(stored)
-    if event is not None:
+    if event is not None and not event.callback_command:
         command = EventTranslator(component).decode(event).command if is_safe else None
     else:
         command = decode_stored_command(component, stored).command if is_safe else None

@@ -117,7 +117,11 @@ def _is_entry_of_dead_event(
     entry: InboxEntry, letter: DeadLetterView, decoded: DecodedMessage
 ) -> bool:
     """Tell whether an inbox entry records the failure of this event, and not of its command."""
-    if entry.status != FAILED or entry.digest == decoded.digest:
+    if entry.status != FAILED:
+        return False
+    if decoded.message.callback_command:  # Its message stands for its command.
+        return True
+    if entry.digest == decoded.digest:
         return False
     if letter.kind == DEAD_LETTER_KIND_REUSED_ID:  # The entry is that of the earlier event.
         return False

@@ -27,7 +27,7 @@ def future_date(
         return None
     try:
         # A command that has never waited became a dead letter when it arrived.
-        date = read_delivery_time(decoded.message.headers, letter.died_at)
+        date = read_delivery_time(decoded.message.command_headers, letter.died_at)
     except Undecodable as fault:
         raise NotReplayable(
             f"Its date is invalid ({fault.reason.rstrip('.')}); its sender must send it anew,"

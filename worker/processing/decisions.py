@@ -350,7 +350,7 @@ def _decide_if_invalid_or_delayed(
     find_foreign = context.find_foreign_aggregate
     if find_foreign and item.command and (foreign := find_foreign(item.command)):
         return Fail(DEAD_LETTER_KIND_WRONG_SHARD, f"The command names {foreign}.")
-    headers = item.message.headers
+    headers = item.message.command_headers
     try:
         read_expected_version(headers)
         date = read_delivery_time(headers, context.now) if entry is None else None
@@ -372,7 +372,7 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
     if isinstance(item.command, Task):
         is_from_event = isinstance(item.message.origin, FromEvent)
         return StartTask() if is_from_event else Wait(Reason.TASK, context.now)
-    headers = item.message.headers
+    headers = item.message.headers and item.message.command_headers
     version = read_expected_version(headers) if headers else None
     return _RUN_HANDLER_DECISION if version is None else Run(version)
 

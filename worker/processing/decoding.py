@@ -180,6 +180,8 @@ class CommandDecoder:
         )._replace(delivery_tag=delivery_tag)
 
     def _parse_body(self, message: ReceivedMessage) -> dict[str, Any]:
+        if message.is_stored and (content := message.callback_command):
+            return content
         if is_too_large_to_parse(message, self._max_bytes):
             raise too_large_error(len(message.body), self._max_bytes)
         try:
@@ -191,6 +193,8 @@ class CommandDecoder:
 
     def _decode_command(self, message: ReceivedMessage, content: dict[str, Any]) -> Command:
         if message.is_foreign_event:
+            if message.callback_command:
+                return self._codec.decode(message.type or "", content, 1)
             raise Undecodable("invalid", "It is a foreign event, and not a command.")
         if len(message.body) > self._max_bytes:
             raise too_large_error(len(message.body), self._max_bytes)
@@ -295,7 +299,7 @@ def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMe
 
 def aggregate_of_message_type(component: Component, message: ReceivedMessage) -> Entry | None:
     """Return the kind of aggregate that handles a message's type, without reading the body."""
-    version = read_schema_version(message.headers)
+    version = read_schema_version(message.command_headers)
     if version is None:
         return None
     return component.aggregate_for_type(message.type or "", version)
@@ -303,6 +307,8 @@ def aggregate_of_message_type(component: Component, message: ReceivedMessage) ->
 
 def aggregate_id_in_body(component: Component, message: ReceivedMessage) -> AggregateId | None:
     """Return the aggregate's id as the JSON of a command has it, or None if it has no valid one."""
+    if content := message.callback_command:
+        return component.aggregate_id_in_message(message.type or "", 1, content)
     version = read_schema_version(message.headers)
     if version is None or is_too_large_to_parse(message, component.settings.max_message_bytes):
         return None

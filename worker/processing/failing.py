@@ -57,16 +57,7 @@ class Failures:
         self._handler_timeouts = activity.handler_timeouts
 
     def fail_rejected(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
-        """Make a dead letter of a rejected internal command, since no sender would hear of it."""
-        code = rejection_code(rejection)
-        reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
-        attempt = self._current_attempt(item)
-        self._failure_log.add("internal command rejected", item, attempt.number, code)
-        self._failure_log.add_error(item, rejection, attempt, is_last=True)
-        dead_letter = failure_texts.build_dead_letter(
-            item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
-        )
-        return self._recorder.record_failed(item, dead_letter)
+        return record_rejection(item, rejection, self._batch, self._recorder, self._failure_log)
 
     def fail(self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail) -> CommandResult:
         """Make a dead letter of a command that gets no further attempt."""
@@ -154,6 +145,25 @@ class Failures:
 
     def _current_attempt(self, item: DecodedMessage) -> CommandAttempt:
         return attempts.current_attempt(item.message, self._batch.inbox.get(item.command_id))
+
+
+def record_rejection(
+    item: DecodedMessage,
+    rejection: DomainError,
+    batch: Batch,
+    recorder: Recorder,
+    failure_log: FailureLog,
+) -> CommandResult:
+    """Make a dead letter of a rejected internal command, since no sender would hear of it."""
+    code = rejection_code(rejection)
+    reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
+    attempt = attempts.current_attempt(item.message, batch.inbox.get(item.command_id))
+    failure_log.add("internal command rejected", item, attempt.number, code)
+    failure_log.add_error(item, rejection, attempt, is_last=True)
+    dead_letter = failure_texts.build_dead_letter(
+        item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
+    )
+    return recorder.record_failed(item, dead_letter)
 
 
 def _error_to_report(decision: Fail) -> BaseException | None:

@@ -190,6 +190,8 @@ class FollowUpEncoder:
         message_id = str(command_id)
         headers = self._inherited_headers(cause, type_, message_id)
         headers |= encode_headers(origin=origin)
+        if isinstance(origin, FromEvent) and (caller := cause.retry_headers.published_reply_to):
+            headers |= encode_headers(published_reply_to=caller)
         schema = codec.newest_schema(command)
         headers |= _headers_of_schema(schema)
         headers |= _header_of_defaults(schema, content)

@@ -6,29 +6,36 @@ badly is rolled back, and a second transaction records that, before the next job
 """
 
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from logging import DEBUG
+from math import inf
 from time import monotonic
 from uuid import UUID
 
 from domain.exceptions import DomainError
+from domain.messages import CommandAccepted
 from persistence.batches.batch import Batch
 from persistence.batches.service_batch import ServiceBatch
 from persistence.engine import errors
 from persistence.engine.attendant import Watch
 from persistence.engine.errors import PersistenceError
-from persistence.inbox.results import APPLIED, RETRYING
+from persistence.inbox.results import RETRYING, CommandResult
+from persistence.outbox.publications import WORK_QUEUES, EncodedPublication
 from persistence.waiting.kinds import Reason
+from worker.amqp.interception import intercepting
+from worker.definition.callback import Callback
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import decisions
+from worker.processing.calls import Call
 from worker.processing.decisions import Decision, FailAttempt, Reject, Wait
 from worker.processing.decoding import DecodedMessage
+from worker.processing.failing import record_rejection
 from worker.processing.failure_texts import error_summary_without_message
 from worker.processing.locks.lock_policy import FIRST_LOCK_WAIT_SECONDS
-from worker.processing.log_lines import command_log_line, pointers_to_error
+from worker.processing.log_lines import FailureLog, command_log_line, pointers_to_error
 from worker.processing.recorder import Recorder
 from worker.processing.running import Runner
 from worker.processing.sorting import Job, Sorted
@@ -116,7 +123,9 @@ class JobRunner:
         """Apply a job, or record why it was not applied. May raise `PersistenceError`."""
         item = job.item
         busy_row = self._mode.lock_policy.busy_row
-        if busy_row and busy_row.list_key == job.key:
+        if isinstance(job.service, Callback):  # It may have done what must not be repeated.
+            watch = Watch(inf)
+        elif busy_row and busy_row.list_key == job.key:
             watch = Watch(busy_row.wait_seconds)
         else:
             watch = Watch(FIRST_LOCK_WAIT_SECONDS, self._long_holders)
@@ -155,34 +164,115 @@ class JobRunner:
             with self._component.open_service_batch(job.service, watch) as batch:
                 batch.take_over(self._reader, item.command_id)
                 batch.fix_time()
-                with batch.hold.running():
-                    self._handle(job, batch)
-                self._note_commit(item, batch)
-                self._call_hooks(item, batch.hold.hooks)
+                if isinstance(job.service, Callback):
+                    result = self._call_back(job.service, item, batch, watch)
+                else:
+                    result = self._handle(job, batch)
         finally:
             running_command.reset(running)
-        return BatchResult([(item, APPLIED)], next_due_at=batch.waiting.next_due_at)
+        return BatchResult([(item, result)], next_due_at=batch.waiting.next_due_at)
 
-    def _handle(self, job: Job, batch: ServiceBatch) -> None:
-        """Call the handler and the reactions, add our rows, and commit."""
+    def _handle(self, job: Job, batch: ServiceBatch) -> CommandResult:
+        """Call the handler and the reactions, add our rows, commit, and call the hooks."""
         component = self._component
-        item = job.item
-        is_stray_row = not decisions.is_awaited_attempt(item, batch.inbox.get(item.command_id))
-        stray_row_ids = [item.row.id] if item.row and is_stray_row else []
-        if stray_row_ids:
-            item = item._replace(row=None)
+        item = self._without_stray_row(job.item)
         recorder = Recorder(batch, component)
         dispatcher = Dispatcher.without_handlers(component.settings, batch)
         runner = Runner(batch, component, dispatcher, recorder, self._mode.observer)
-        outcome, details = runner.run_service(job.service, item, job.expected_version)
-        recorder.record_applied(item, outcome, details)
+        with batch.hold.running():
+            outcome, details = runner.run_service(job.service, item, job.expected_version)
+            result = recorder.record_applied(item, outcome, details)
+            self._commit(job.item, batch)
+        self._note_commit(job.item, batch, result)
+        self._call_hooks(item, batch.hold.hooks)
+        return result
+
+    def _call_back(
+        self, callback: Callback, item: DecodedMessage, batch: ServiceBatch, watch: Watch
+    ) -> CommandResult:
+        """Do the same for a callback, whose commits are kept also if it rejects its message."""
+        surroundings = self._shared.surroundings
+        call = Call(self._component, callback, item, batch, surroundings)
+        failure_log = FailureLog(self._component)
+        with surroundings.attending(watch), closing(call):
+            with batch.hold.running():
+                with ProjectCodeGuard():
+                    refusal = call.run()
+                    batch.hold.end_code()
+                recorded = self._without_stray_row(item)
+                result = self._record_call(recorded, batch, call, refusal, failure_log)
+                self._commit(item, batch)
+            self._note_commit(item, batch, result)
+            failure_log.write()
+            self._shared.unreported_errors.extend(failure_log.errors)
+            with intercepting(call):
+                self._call_hooks(item, batch.hold.hooks)
+            self._store_late_publications(item, call.take_publications())
+        return result
+
+    def _record_call(
+        self,
+        item: DecodedMessage,
+        batch: ServiceBatch,
+        call: Call,
+        refusal: DomainError | None,
+        failure_log: FailureLog,
+    ) -> CommandResult:
+        assert item.command is not None
+        observer = self._mode.observer
+        recorder = Recorder(batch, self._component)
+        recorder.record_publications(item.message, call.take_publications())
+        if refusal:
+            if observer:
+                observer.refused(refusal)
+            return record_rejection(item, refusal, batch, recorder, failure_log)
+        if observer:
+            type_ = item.message.type or ""
+            observer.applied(
+                [CommandAccepted(command_id=item.command.command_id, command_type=type_)]
+            )
+        outcome = recorder.record_acceptance(item.command, item.message, version=None)
+        return recorder.record_applied(item, outcome)
+
+    def _commit(self, item: DecodedMessage, batch: ServiceBatch) -> None:
         deletions = [batch.incoming.deletion_of(item.incoming.id)] if item.incoming else []
-        with batch.committing(component.database.deadline_seconds):
-            if stray_row_ids:
-                batch.waiting.delete_by_ids(stray_row_ids)
+        with batch.committing(self._component.database.deadline_seconds):
+            if item.row and self._is_stray(item):
+                batch.waiting.delete_by_ids([item.row.id])
             batch.write_together(deletions, notifies=not self._is_backlog)
 
-    def _note_commit(self, item: DecodedMessage, batch: ServiceBatch) -> None:
+    def _is_stray(self, item: DecodedMessage) -> bool:
+        """Tell whether a waiting command is not the one that the inbox has awaited."""
+        return not decisions.is_awaited_attempt(item, self._reader.inbox.get(item.command_id))
+
+    def _without_stray_row(self, item: DecodedMessage) -> DecodedMessage:
+        return item._replace(row=None) if item.row and self._is_stray(item) else item
+
+    def _store_late_publications(
+        self, item: DecodedMessage, publications: Sequence[EncodedPublication]
+    ) -> None:
+        """Store what the hooks of a callback have published. The command stays applied."""
+        if not publications:
+            return
+        try:
+            with self._component.open_batch() as batch:
+                for publication in publications:
+                    batch.publications.add(publication, batch.now())
+                batch.commit()
+        except PersistenceError as error:
+            line = command_log_line(self._component, item, "the publications of a hook are lost")
+            log.error(**line, error=str(error))
+            return
+        relayed = self._component.definition.relayed_exchanges
+        for exchange in {each.exchange for each in publications}.difference(relayed):
+            log.error(
+                "a publication waits until PUBLICATION_EXCHANGES has its exchange",
+                exchange="" if exchange == WORK_QUEUES else exchange,
+            )
+
+    def _note_commit(
+        self, item: DecodedMessage, batch: ServiceBatch, result: CommandResult
+    ) -> None:
         if self._is_backlog:
             batch.notify_soon()
         if item.row:
@@ -190,7 +280,7 @@ class JobRunner:
             self._shared.locked_commands.forget(item.command_id)
             self._shared.activity.crash_counts.forget([item.row.id])
         if self._mode.observer is None and log.is_enabled_for(DEBUG):
-            log.debug(**command_log_line(self._component, item, "command settled", ending=APPLIED))
+            log.debug(**command_log_line(self._component, item, "command settled", ending=result))
 
     def _call_hooks(self, item: DecodedMessage, hooks: Sequence[Callable[[], object]]) -> None:
         """Call what has waited for the commit. The command is applied, whatever these do."""

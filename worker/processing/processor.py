@@ -18,6 +18,7 @@ from worker.component import Component
 from worker.dispatch import Heartbeat, noop_heartbeat
 from worker.processing import decisions
 from worker.processing.attempts import retry_delay
+from worker.processing.calls import Surroundings
 from worker.processing.decisions import (
     Wait,
 )
@@ -57,6 +58,7 @@ class Processor:
         component: The component whose commands these are.
         activity: Where other threads see what the process is doing.
         heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
+        surroundings: What the calls of callbacks need of the process.
 
     Attributes:
         locked_commands: What is known of the commands that wait for locks.
@@ -69,6 +71,7 @@ class Processor:
         component: Component,
         activity: Activity | None = None,
         heartbeat: Heartbeat = noop_heartbeat,
+        surroundings: Surroundings | None = None,
     ) -> None:
         self._component = component
         self._settings = component.settings
@@ -87,6 +90,7 @@ class Processor:
             self.locked_commands,
             self.unreported_errors,
             component.settings.batch_seconds,
+            surroundings or Surroundings(),
         )
 
     def open_admission(self) -> Admission | None:

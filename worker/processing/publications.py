@@ -23,6 +23,11 @@ from worker.component import Component
 class UnlistedExchange(Exception):
     """No relay would send a publication, so the attempt of its command fails."""
 
+    def __init__(self, exchange: str) -> None:
+        super().__init__(
+            f"A publication names the exchange {exchange!r}. Add that to PUBLICATION_EXCHANGES."
+        )
+
 
 class PublicationEncoder:
     """Encodes the publications of one command. Stores nothing."""
@@ -78,10 +83,7 @@ class PublicationEncoder:
     def _encode_one(self, added: AddedPublication, message_id: UUID) -> EncodedPublication:
         publication = added.publication
         if publication.exchange not in self._component.definition.publication_exchanges:
-            raise UnlistedExchange(
-                f"A publication names the exchange {publication.exchange!r}. Add that to"
-                " PUBLICATION_EXCHANGES."
-            )
+            raise UnlistedExchange(publication.exchange)
         aggregate_id = added.aggregate_id
         if aggregate_id is None:
             aggregate_id = self._component.aggregate_id(self._command)

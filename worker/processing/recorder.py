@@ -30,9 +30,10 @@ from persistence.batches.batch import Batch
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.store import DeadLetter, DeadLetterView
 from persistence.inbox import results
-from persistence.inbox.encoding import NO_DETAILS, Details, Subject, subject_of_event
+from persistence.inbox.encoding import NO_DETAILS, Answer, Details, Subject, subject_of_event
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
+from persistence.outbox.publications import EncodedPublication
 from persistence.stored_messages import OutgoingMessage
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import (
@@ -47,6 +48,7 @@ from schemas.errors import Undecodable
 from schemas.fields.text import format_id
 from worker.amqp import wire
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.amqp.verbatim import with_correlation_id
 from worker.amqp.wire import ReceivedMessage, select_correlation_headers, to_storable_text
 from worker.component import Component
 from worker.processing import decoding, older_releases
@@ -87,6 +89,7 @@ class Recorder:
         self._component = component
         self._settings = component.settings
         self._service_commands = component.definition.service_commands
+        self._answers: Sequence[Answer] = ()  # of the command that is recorded next
 
     # Results
 
@@ -168,7 +171,43 @@ class Recorder:
                 self._batch.waiting.add_reply_address(entry.command_id, entry.attempt, address)
         elif reply_to and (outcome := self._batch.inbox.outcome(entry)):
             self._reply(item, outcome)
+        elif item.event and item.event.message.retry_headers.published_reply_to:
+            self._answer_again(item, entry)
         return results.DUPLICATE
+
+    # Publications
+
+    def record_publications(
+        self, message: ReceivedMessage, publications: Sequence[EncodedPublication]
+    ) -> None:
+        """Store a command's publications. Its inbox entry will keep those for its caller."""
+        caller = message.retry_headers.published_reply_to
+        for publication in publications:
+            self._batch.publications.add(publication, self._batch.shared_time())
+        self._answers = [
+            Answer(each.body, each.properties, _has_id_of_call(each, message))
+            for each in publications
+            if (each.exchange, each.routing_key) == ("", caller)
+        ]
+
+    def _answer_again(self, item: DecodedMessage, entry: InboxEntry) -> None:
+        assert item.event is not None
+        call = item.event.message
+        subject = self.subject_of(item) or Subject("", "")
+        for body, properties, has_id_of_call in self._batch.inbox.answers(entry):
+            new_id = call.correlation_id if has_id_of_call else None
+            publication = EncodedPublication(
+                exchange="",
+                routing_key=call.retry_headers.published_reply_to or "",
+                mandatory=False,
+                properties=with_correlation_id(properties, new_id) if new_id else properties,
+                body=body,
+                is_json=False,
+                aggregate_type=subject.type,
+                aggregate_id=subject.id,
+                command_id=entry.command_id,
+            )
+            self._batch.publications.add(publication, self._batch.shared_time())
 
     # The inbox and dead letters
 
@@ -243,7 +282,8 @@ class Recorder:
         digest = entry.digest if entry and item.row else item.digest
         subject = self.subject_of(item)
         if outcome and item.message.is_stored:
-            details = _with_origin_and_failures(details, item)
+            details = _with_origin_and_failures(details, item)._replace(answers=self._answers)
+            self._answers = ()
         if outcome and not _changes_only(subject, outcome, details):
             events = outcome, *details.further_events, *details.private_events
             changed = map(subject_of_event, events)
@@ -403,6 +443,10 @@ class Recorder:
 def last_error_of(letter: DeadLetter | DeadLetterView) -> str:
     """Return the reason of a dead letter in one line, as a waiting command has its error."""
     return describe_failed_attempt(mask_secrets(letter.reason), None)
+
+
+def _has_id_of_call(answer: EncodedPublication, call: ReceivedMessage) -> bool:
+    return answer.properties.get("correlation_id") == call.correlation_id
 
 
 def _with_property(dead_letter: DeadLetter, name: str, value: str) -> DeadLetter:

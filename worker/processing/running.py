@@ -31,6 +31,7 @@ from worker.definition.service import Service
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import attempts, ownership
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
+from worker.processing.calls import guarding_early_calls
 from worker.processing.decoding import (
     DecodedMessage,
 )
@@ -133,7 +134,8 @@ class Runner:
         with self._guard:
             handler = self._component.service_handler(service, batch)
             batch.segment.build_context = partial(self._context_of, item)
-            events = handler.handle(unshared(command))  # The project's handler runs here.
+            with guarding_early_calls(service, batch.hold):
+                events = handler.handle(unshared(command))  # The project's handler runs here.
             batch.flush()
             saved = batch.segment.saved_events
             consequences = self._collect_consequences(command, item.message, saved)
@@ -230,8 +232,8 @@ class Runner:
             outcome = handled.published.outcome
             further_events = self._recorder.record_events(handled.published)
         follow_ups, publications = handled.consequences
-        for publication in publications:
-            self._batch.publications.add(publication, self._now)
+        if publications:
+            self._recorder.record_publications(message, publications)
         details = NO_DETAILS
         if follow_ups or further_events or handled.private_events:
             subject = subject_of_command(self._component, command)

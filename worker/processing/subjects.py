@@ -44,7 +44,8 @@ def subject_of_command(component: Component, command: Command) -> Subject | None
 
 def subject_in_body(component: Component, message: ReceivedMessage) -> Subject | None:
     """Return the aggregate that the JSON of a command is for, or that a task or an event names."""
-    if message.is_foreign_event or message.type in component.handler_by_task_type:
+    is_event = message.is_foreign_event and not message.callback_command
+    if is_event or message.type in component.handler_by_task_type:
         return only_named_subject(component, task_values(component, message))
     aggregate = aggregate_of_message_type(component, message)
     aggregate_id = aggregate_id_in_body(component, message) if aggregate else None

@@ -18,13 +18,14 @@ from persistence.batches.proof.doubts import Verdict
 from persistence.batches.segment import Savepoints
 from persistence.engine import errors
 from persistence.engine.load_meter import LoadMeter
-from persistence.inbox.results import DEAD, DUPLICATE, RETRYING, CommandResult
+from persistence.inbox.results import DEAD, DUPLICATE, FAILED, RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
 from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher, Heartbeat
 from worker.processing import decisions
+from worker.processing.calls import Surroundings
 from worker.processing.decisions import (
     BatchContext,
     Decide,
@@ -147,6 +148,7 @@ class Shared:
         catalogue: The facts about tables that proofs use.
         max_seconds: After this time, a batch begins no further command.
         spoilt_command_ids: The commands of application services whose connection has failed once.
+        surroundings: What the calls of callbacks need of the process.
     """
 
     component: Component
@@ -157,6 +159,7 @@ class Shared:
     locked_commands: LockedCommands
     unreported_errors: deque[FailedAttempt]
     max_seconds: float
+    surroundings: Surroundings = field(default_factory=Surroundings)
     sentry_scopes: CommandScopes = field(default_factory=CommandScopes)
     spoilt_command_ids: set[UUID | None] = field(default_factory=set)
 
@@ -591,9 +594,16 @@ def build_result(
 
 
 def _new_commands(result: BatchResult) -> MessageBatch:
-    """Return the valid commands that have got an inbox entry of their own."""
+    """Return the valid commands that have got an inbox entry of their own.
+
+    A callback's message that has failed is left out: its own dead letter would pass for a repeat.
+    """
     return [
-        item for item, ending in result.settled if item.command and ending not in (DUPLICATE, DEAD)
+        item
+        for item, ending in result.settled
+        if item.command
+        and ending not in (DUPLICATE, DEAD)
+        and not (ending == FAILED and item.message.callback_command)
     ]
 
 

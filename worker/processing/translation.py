@@ -1,6 +1,7 @@
 """Translates a foreign event into a command, or into the error that makes it a dead letter.
 
 The command gets a message of its own, like a follow-up. From then on, it is treated like any other.
+Only that of a callback keeps the event as its message.
 """
 
 from collections import Counter, OrderedDict
@@ -13,18 +14,23 @@ from uuid import UUID, uuid4
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
+from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromEvent
+from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
+from worker.amqp import verbatim
 from worker.amqp.bindings import fits_topic_pattern
 from worker.amqp.foreign_events import envelope_of, published_type, raw_message_of, with_type
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
+from worker.definition.callback import KEY_FIELD, CallbackCommand
 from worker.definition.subscription import NO_ID, NO_ID_ON_SHARDS, Subscription
 from worker.processing import ownership
 from worker.processing.decoding import (
     FAILURE_KIND_CRASH,
     FAILURE_KIND_TOO_LARGE,
     FAILURE_KIND_UNKNOWN_TYPE,
+    CommandDecoder,
     DecodedMessage,
 )
 from worker.processing.event_repeats import MAX_SECONDS_BETWEEN_VERSIONS, describe_source
@@ -80,7 +86,9 @@ class EventTranslator:
         self._component = component
         self._types_of_other_shards = ownership.event_types_of_other_shards(component)
         self._encoder = FollowUpEncoder(component)
+        self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self._by_queue = {each.queue: each for each in subscriptions if each.queue}
+        self._callback_queues = component.definition.callback_queues
         exchanges = {each.exchange for each in subscriptions if not each.queue}
         self._matchers = {exchange: Matcher(subscriptions, exchange) for exchange in exchanges}
         self._on_unmatched = on_unmatched
@@ -212,6 +220,8 @@ class EventTranslator:
         if len(message.body) > max_bytes:
             reason = f"The body has {len(message.body)} bytes, more than {max_bytes}."
             raise Undecodable(FAILURE_KIND_TOO_LARGE, reason)
+        if subscription.queue in self._callback_queues:
+            return verbatim.to_raw_message(verbatim.kept_delivery(message).message)
         if subscription.is_raw:
             return raw_message_of(message)
         if problem := describe_unsupported_content_type(message):
@@ -227,10 +237,22 @@ class EventTranslator:
                 "The function of a subscription must return one command or None, not a value of"
                 f" the type {type(command).__name__}."
             )
+        if isinstance(command, CallbackCommand):
+            return self._attach_command(command, command_id, event)
         correlation_id = event.correlation_id or event.message_id or str(command_id)
         return self._encoder.encode_command(
             command, command_id, event, event.origin, correlation_id
         )
+
+    def _attach_command(
+        self, command: CallbackCommand, command_id: UUID, event: ReceivedMessage
+    ) -> DecodedMessage:
+        """Let a callback's message stand for its command. A replayed one keeps its id."""
+        kept_id = uuid_or_none(event.callback_command.get("command_id"))
+        content = {"command_id": str(kept_id or command_id), KEY_FIELD: command.callback_key}
+        message = with_type(event, self._component.codec.type_of(command))
+        headers = message.headers | encode_headers(command=content)
+        return self._decoder.decode(message._replace(headers=headers))
 
 
 class _RecentEvents:

@@ -1,6 +1,7 @@
 """Tells the relay when it may publish to an exchange that was missing a moment ago."""
 
 from abc import ABC, abstractmethod
+from collections.abc import Callable
 from math import inf
 from time import monotonic
 
@@ -94,8 +95,9 @@ class PublicationExchangeWait(ExchangeWait):
 
     _log_event = "publications wait for their missing exchange"
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, on_missing: Callable[[], None] = lambda: None) -> None:
         super().__init__(name)
+        self._on_missing = on_missing
         self._optional_above_id: int | None = None  # None if none is left to make mandatory
 
     @property
@@ -124,5 +126,6 @@ class PublicationExchangeWait(ExchangeWait):
     def _is_missing(self, broker: Broker, session: RelaySession) -> bool:
         is_missing = super()._is_missing(broker, session)
         if is_missing:
+            self._on_missing()
             session.record_obstacle(self._name, Obstacle.MISSING)
         return is_missing

@@ -4,9 +4,10 @@ from collections.abc import Sequence
 from math import inf
 from time import monotonic
 
-from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, PublicationRow
+from persistence.outbox.publications import MESSAGE_KIND_PUBLICATION, WORK_QUEUES, PublicationRow
 from persistence.relay_session import RelaySession
-from worker.amqp.wire import AmqpMessage, amqp_properties_for_publication
+from worker.amqp.verbatim import from_stored_properties
+from worker.amqp.wire import AmqpMessage
 from worker.component import Component
 from worker.relay.exchange_wait import PublicationExchangeWait
 from worker.relay.publication_page import PublicationPage
@@ -58,10 +59,9 @@ class PublicationSource:
         reads_queue = self._component.definition.reads_queue
         if not self._exchange and reads_queue(settings, publication.routing_key):
             raise Unsendable("Its routing key names a queue that this component reads.")
-        properties = amqp_properties_for_publication(
-            publication.properties, settings.component_name
-        )
-        return AmqpMessage(self._exchange, publication.routing_key, publication.body, properties)
+        properties = from_stored_properties(publication.properties, settings.component_name)
+        exchange = "" if self._exchange == WORK_QUEUES else self._exchange
+        return AmqpMessage(exchange, publication.routing_key, publication.body, properties)
 
     def settle(
         self, session: RelaySession, sent: SentMessages[PublicationRow], seconds: float

@@ -12,7 +12,7 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.outbox.publications import check_publications_changeable
+from persistence.outbox.publications import WORK_QUEUES, check_publications_changeable
 from persistence.outbox.store import check_outbox_deletable
 from persistence.processes.states import ProcessState
 from persistence.relay_session import RelaySession
@@ -31,6 +31,7 @@ from worker.relay.publisher import (
 )
 from worker.relay.purger import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.relay.snapshot_source import SnapshotSource
+from worker.runtime.declaring import Declarer
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logs.logger import log
@@ -230,8 +231,10 @@ def _create_publishers(
         BatchPublisher(ReplySource(component, metrics), REPLY_PUBLISHING_POLICY, *shared),
         BatchPublisher(SnapshotSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
     ]
-    for name in component.definition.publication_exchanges:
-        own_wait = PublicationExchangeWait(name) if name else None
+    declarer = Declarer(is_needed=component.definition.declares_again)
+    for name in component.definition.relayed_exchanges:
+        may_be_missing = name not in ("", WORK_QUEUES)
+        own_wait = PublicationExchangeWait(name, declarer.note_missing) if may_be_missing else None
         source = PublicationSource(component, metrics, name, own_wait)
         publishers.append(BatchPublisher(source, publication_policy(name), *shared, own_wait))
     return publishers

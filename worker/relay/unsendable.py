@@ -147,7 +147,7 @@ def publication_in(component: Component, letter: DeadLetterView) -> EncodedPubli
         )
     except (KeyError, TypeError, ValueError) as error:
         raise NotReplayable("It is a publication whose properties are damaged.") from error
-    if publication.exchange not in component.definition.publication_exchanges:
+    if publication.exchange not in component.definition.relayed_exchanges:
         raise NotReplayable(
             f"Its exchange {publication.exchange!r} is not in PUBLICATION_EXCHANGES."
         )

@@ -18,6 +18,7 @@ from schemas.fields.parts import declared_json_names
 from schemas.raw_message import RawMessage
 from worker.amqp.bindings import has_wildcard
 from worker.amqp.foreign_events import as_foreign_event
+from worker.amqp.verbatim import encode_envelope, keep_delivery
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.definition.subscription import Subscription
@@ -32,6 +33,7 @@ class ForeignEventSource:
 
     def __init__(self, component: Component) -> None:
         self._subscriptions = component.definition.subscriptions
+        self._callback_queues = component.definition.callback_queues
         self._translator = EventTranslator(component)
         self._last_message: ReceivedMessage | None = None
 
@@ -51,6 +53,8 @@ class ForeignEventSource:
         subscription = _find_subscription(self._subscriptions, wanted)
         completed = _complete_envelope(given, subscription, message_id)
         message = _build_message(_encode_body(content), completed, subscription.queue)
+        if subscription.queue in self._callback_queues:
+            message = keep_delivery(message, encode_envelope(completed), is_redelivered=False)
         if not subscription.queue:
             self._check_matches(subscription, message.type, completed.routing_key)
         self._last_message = message
@@ -143,7 +147,8 @@ def _build_message(body: bytes, envelope: Envelope, queue: str | None) -> Receiv
         raise TypeError("The `timestamp` of an envelope is an integer, as in seconds since 1970.")
     message = message_from_stored_command(StoredCommand(body, vars(envelope)))
     message = message._replace(headers=dict(envelope.headers), timestamp=envelope.timestamp)
-    return as_foreign_event(message, envelope.exchange, envelope.routing_key, queue)
+    priority = envelope.priority if isinstance(envelope, RawMessage) else None
+    return as_foreign_event(message, envelope.exchange, envelope.routing_key, queue, priority)
 
 
 def _wanted_attributes(

@@ -158,7 +158,7 @@ def run_database_checks(
             yield from check_schedule(status)
         subscriptions = component.definition.subscriptions
         yield from check_ignored_events(reader, settings.component_name, subscriptions)
-        exchanges = component.definition.publication_exchanges
+        exchanges = component.definition.relayed_exchanges
         yield from check_publications(reader, settings.component_name, exchanges)
     else:
         yield BACKLOG_CHECK_SUBJECT.unknown(

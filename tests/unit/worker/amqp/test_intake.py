@@ -65,7 +65,7 @@ def test_the_bytes_count_until_they_are_settled(harness):
 
 def test_what_a_message_brings_besides_its_body_counts(harness):
     properties = BasicProperties(headers={"h": "x" * 30})
-    vars(properties)["wire_bytes"] = 9
+    vars(properties)["wire_bytes"] = bytes(9)
     for tag in (1, 2):
         method = SimpleNamespace(delivery_tag=tag, redelivered=False)
         harness.channel.on_message(None, method, properties, b"")

@@ -99,7 +99,7 @@ def test_no_bytes_of_properties_cost_the_connection(encoded):
 
 @pytest.mark.usefixtures("_tolerant")
 def test_the_size_of_properties_is_known():
-    assert decoded(b"S" + struct.pack(">I", 300) + b"x" * 300).wire_bytes == 315
+    assert len(decoded(b"S" + struct.pack(">I", 300) + b"x" * 300).wire_bytes) == 315
 
 
 @pytest.mark.usefixtures("_tolerant")

@@ -17,6 +17,7 @@ from tests.unit.worker.consumer.test_takeover import SIGN
 from worker.amqp.topology import DeclarationStatus
 from worker.consumer import foreign_queue
 from worker.runtime.activity import Activity
+from worker.runtime.declaring import Declarer
 
 FOR_EVER = 1000
 NO_OUTAGE = SimpleNamespace(seconds=0)
@@ -34,7 +35,9 @@ def subscribe(sqlite, monkeypatch):
             return DeclarationStatus(queue, exists, 0, count_at(clock[0]))
 
         monkeypatch.setattr(foreign_queue, "inspect_declaration", inspect)
-        queue = foreign_queue.ForeignQueue(component(sqlite), "old", Activity(), outage)
+        queue = foreign_queue.ForeignQueue(
+            component(sqlite), "old", Activity(), outage, Declarer(is_needed=False)
+        )
         with capture_logs() as logs:
             while clock[0] < FOR_EVER and not queue.subscribe_if_free(None):
                 clock[0] += 0.25

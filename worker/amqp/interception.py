@@ -1,0 +1,232 @@
+"""Shows a command what its code sends by pika, by py-amqp and by any socket.
+
+All that we wrap in these libraries is wrapped here, and only once a project needs it. A wrapper
+acts only in a thread that is inside `intercepting`.
+"""
+
+import logging
+import os
+import socket
+import ssl
+import struct
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import cache, wraps
+from importlib import import_module
+from importlib.util import find_spec
+from typing import Any, Protocol
+
+from pika import BasicProperties, spec
+from pika.adapters.blocking_connection import BlockingChannel
+
+from worker.amqp.stand_in import Verdict, build_message
+from worker.amqp.verbatim import build_properties
+from worker.amqp.wire import AmqpMessage, VirtualHost
+
+_FRAME_PREFIX = struct.Struct(">BxxI")  # type, channel, size
+_PUBLISH_METHOD = struct.pack(">I", spec.Basic.Publish.INDEX)
+_thread = threading.local()
+
+
+class Interceptor(Protocol):
+    """Decides about what a command's code sends. What it does not take goes its usual way."""
+
+    @property
+    def refuses_calls(self) -> bool:
+        """Whether nothing may go to another system now."""
+
+    def refuse_call(self, target: str) -> None: ...
+
+    def take_from_pika(
+        self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool
+    ) -> bool: ...
+
+    def take_from_amqp(
+        self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool
+    ) -> bool: ...
+
+    def take_verdict(self, tag: int | None, verdict: Verdict) -> bool: ...
+
+
+def current_interceptor() -> Interceptor | None:
+    return getattr(_thread, "interceptor", None)
+
+
+@contextmanager
+def intercepting(interceptor: Interceptor | None) -> Iterator[None]:
+    _wrap_libraries()
+    earlier = current_interceptor()
+    _thread.interceptor = interceptor
+    try:
+        yield
+    finally:
+        _thread.interceptor = earlier
+
+
+@cache
+def _wrap_libraries() -> None:
+    os.register_at_fork(after_in_child=lambda: setattr(_thread, "interceptor", None))
+    for name in ("send", "sendall", "sendmsg"):
+        _wrap(socket.socket, name, _send)
+    for name in ("send", "sendall", "write"):
+        _wrap(ssl.SSLSocket, name, _send)
+    _wrap(logging.Logger, "handle", _log)
+    _wrap(BlockingChannel, "basic_publish", _publish_by_pika)
+    _wrap(BlockingChannel, "basic_ack", _ack)
+    _wrap(BlockingChannel, "basic_nack", _nack)
+    _wrap(BlockingChannel, "basic_reject", _reject)
+    if find_spec("amqp"):  # Celery imports it only in the middle of its first `delay`.
+        for name in ("basic_publish", "basic_publish_confirm"):
+            _wrap(import_module("amqp").Channel, name, _publish_by_amqp)
+
+
+def _wrap(cls: type[Any], name: str, intercept: Callable[..., Any]) -> None:
+    """Let `intercept` get the interceptor, the original call, and the arguments of that call."""
+    original = getattr(cls, name)
+
+    @wraps(original)
+    def wrapper(*arguments: Any, **options: Any) -> Any:
+        interceptor = current_interceptor()
+        if interceptor is None:
+            return original(*arguments, **options)
+        return intercept(
+            interceptor, lambda: original(*arguments, **options), *arguments, **options
+        )
+
+    setattr(cls, name, wrapper)
+
+
+# Sockets
+
+
+def _send(
+    interceptor: Interceptor,
+    go_on: Callable[[], int],
+    sock: socket.socket,
+    data: Any,
+    *_: object,
+    **__: object,
+) -> int:
+    if interceptor.refuses_calls and sock.type == socket.SOCK_STREAM and not _tells_nothing(data):
+        peer = sock.getpeername()
+        interceptor.refuse_call(
+            f"{peer[0]}, port {peer[1]}" if isinstance(peer, tuple) else "a socket"
+        )
+    return go_on()
+
+
+def _tells_nothing(data: object) -> bool:
+    """Recognize the byte that wakes an event loop, and all of AMQP but a publication."""
+    if not isinstance(data, bytes | bytearray | memoryview):
+        return False
+    if len(data) <= 1 or data[:5] == b"AMQP\0":
+        return True
+    if len(data) <= _FRAME_PREFIX.size:
+        return False
+    frame_type, size = _FRAME_PREFIX.unpack_from(data)
+    payload = data[_FRAME_PREFIX.size :]
+    is_frame = len(payload) == size + 1 and payload[size] == spec.FRAME_END
+    is_chatter = frame_type in (spec.FRAME_METHOD, spec.FRAME_HEARTBEAT)
+    return is_frame and is_chatter and payload[:4] != _PUBLISH_METHOD
+
+
+def _log(interceptor: Interceptor, go_on: Callable[[], None], *_: object, **__: object) -> None:
+    with intercepting(None):  # A handler may write to syslog, or to the broker.
+        go_on()
+
+
+# pika
+
+
+def _publish_by_pika(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: Any,
+    exchange: str,
+    routing_key: str,
+    body: str | bytes,
+    properties: BasicProperties | None = None,
+    mandatory: bool = False,
+) -> None:
+    connection = channel.connection._impl  # pika has no public way to these.
+    host = VirtualHost.of(connection.server_properties, connection.params.virtual_host)
+    message = build_message(exchange, routing_key, body, properties)
+    if not interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
+        _publish_at_once(interceptor, go_on)
+
+
+def _publish_at_once(interceptor: Interceptor, go_on: Callable[[], Any]) -> Any:
+    if interceptor.refuses_calls:  # Here, since an error in its socket would end the connection.
+        interceptor.refuse_call("a broker")
+    return go_on()
+
+
+def _ack(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: object,
+    delivery_tag: int = 0,
+    multiple: bool = False,
+) -> None:
+    if not interceptor.take_verdict(delivery_tag, Verdict.ACK):
+        go_on()
+
+
+def _nack(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: object,
+    delivery_tag: int = 0,
+    multiple: bool = False,
+    requeue: bool = True,
+) -> None:
+    _reject(interceptor, go_on, channel, delivery_tag, requeue)
+
+
+def _reject(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: object,
+    delivery_tag: int = 0,
+    requeue: bool = True,
+) -> None:
+    if not interceptor.take_verdict(delivery_tag, Verdict.of_refusal(requeue)):
+        go_on()
+
+
+# py-amqp
+
+
+def _publish_by_amqp(
+    interceptor: Interceptor,
+    go_on: Callable[[], Any],
+    channel: Any,
+    msg: Any,
+    exchange: str = "",
+    routing_key: str = "",
+    mandatory: bool = False,
+    *_: object,
+    **__: object,
+) -> Any:
+    connection = channel.connection
+    if connection is None:  # The library raises, and Celery then connects again.
+        return go_on()
+    values = {**msg.properties, "headers": _with_lists(msg.headers)}
+    body = msg.body
+    if isinstance(body, str):
+        body = body.encode(values.setdefault("content_encoding", "utf-8"))
+    message = build_message(exchange or "", routing_key or "", body, build_properties(values))
+    host = VirtualHost.of(connection.server_properties, connection.virtual_host)
+    if interceptor.take_from_amqp(message, host, mandatory=bool(mandatory)):
+        return None
+    return _publish_at_once(interceptor, go_on)
+
+
+def _with_lists(value: object) -> object:
+    """Replace each tuple, which only py-amqp can encode."""
+    if isinstance(value, dict):
+        return {name: _with_lists(each) for name, each in value.items()}
+    if isinstance(value, list | tuple):
+        return [_with_lists(each) for each in value]
+    return value

@@ -1,0 +1,118 @@
+"""Does the main thread's chores while that is in a callback, and gives the callback the broker."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from threading import Lock, Thread
+from time import monotonic, sleep
+from typing import Any
+
+from persistence.engine.attendant import Watch
+from worker.amqp.broker import Broker
+from worker.amqp.reply_codes import CHANNEL_REPLY_CODES
+from worker.amqp.wire import VirtualHost
+from worker.consumer.lock import ConsumerLock
+from worker.processing.calls import Surroundings
+from worker.runtime.activity import Activity
+from worker.runtime.exceptions import BrokerUnavailable, StopRequested
+from worker.runtime.logs.logger import log
+from worker.runtime.pause import Pause
+from worker.runtime.stop import StopFlag
+from worker.settings import Settings
+
+TICK_SECONDS = 0.5
+
+
+@dataclass
+class _RunningCall:
+    """A call, and the time of `monotonic` from which the watchdog is left to deal with it."""
+
+    watch: Watch
+    began_at: float
+    ends_at: float
+    has_waited: bool = False
+
+
+class CallAttendant(Surroundings):
+    """A thread that serves the broker, the watchdog and the active consumer's lock during a call.
+
+    pika allows one thread at a time. So it works only under a mutex, which the main thread takes
+    before it leaves the call.
+    """
+
+    def __init__(
+        self,
+        settings: Settings,
+        pause: Pause,
+        lock: ConsumerLock,
+        stop: StopFlag,
+        activity: Activity,
+    ) -> None:
+        self._settings = settings
+        self._pause = pause
+        self._lock = lock
+        self._stop = stop
+        self._activity = activity
+        self._mutex = Lock()
+        self._thread: Thread | None = None
+        self._call: _RunningCall | None = None
+        self._host: VirtualHost | None = None
+        self._declarer: Broker | None = None
+
+    def note_connection(self, broker: Broker) -> None:
+        self._host = broker.virtual_host
+
+    def is_ours(self, host: VirtualHost) -> bool:
+        return host == self._host
+
+    @contextmanager
+    def attending(self, watch: Watch) -> Iterator[None]:
+        if self._thread is None:
+            self._thread = Thread(target=self._run, name="call attendant", daemon=True)
+            self._thread.start()
+        now = monotonic()
+        self._call = _RunningCall(watch, now, now + self._settings.call_seconds)
+        try:
+            yield
+        finally:
+            with self._mutex:
+                self._call = None
+
+    def _run(self) -> None:
+        while True:
+            slept_at = monotonic()
+            sleep(TICK_SECONDS)
+            with self._mutex:
+                if self._call and self._call.began_at < slept_at:
+                    self._attend(self._call, slept_at)
+
+    def _attend(self, call: _RunningCall, since: float) -> None:
+        if call.watch.last_wait_at > since:
+            call.ends_at += monotonic() - since
+            self._note_wait(call, since)
+        if self._stop:
+            call.watch.patience = 0
+        if monotonic() < call.ends_at:
+            self._lock.renew_if_due()
+            with suppress(BrokerUnavailable, StopRequested):  # The main thread meets these again.
+                self._pause.wait_for_data(0)
+
+    def _note_wait(self, call: _RunningCall, since: float) -> None:
+        self._activity.note_lock_wait(since)
+        if not call.has_waited:
+            call.has_waited = True
+            log.warning("a callback waits for a lock", command_id=str(self._activity.command))
+
+    def declare(self, method: str, arguments: dict[str, Any]) -> object:
+        """Use a connection that stays open, since some callbacks declare for each message."""
+        if self._declarer:
+            try:
+                return self._declarer.call_on_temporary_channel(method, **arguments)
+            except BrokerUnavailable as error:
+                if error.code in CHANNEL_REPLY_CODES:
+                    raise
+                self._declarer.close()  # It was lost while nobody looked.
+                self._declarer = None
+        name = f"{self._settings.component_name} callback"
+        self._declarer = Broker(self._settings.amqp_url, name, heartbeat=0)
+        return self._declarer.call_on_temporary_channel(method, **arguments)
