@@ -53,6 +53,10 @@ class CallbackConsumer:
         self._count += 1
         self._intake.waiting.append(Delivery(self._count, False, event))
 
+    def take_sent(self):
+        """Give each message its first attempt, and leave those that must wait."""
+        wait_for(lambda: self.parts.loop.step() and not self.parts.loop.unsettled, "all messages")
+
     def settle(self):
         """Apply all that was sent or waits. Return the statuses, in the order of their ends."""
 
