@@ -35,6 +35,7 @@ class Answer(NamedTuple):
     """
 
     body: bytes
+    is_json: bool
     properties: dict[str, Any]
     has_id_of_call: bool
 
@@ -135,7 +136,9 @@ def _encode_answer(answer: Answer) -> dict[str, Any]:
 
 
 def _decode_answer(stored: Mapping[str, Any]) -> Answer:
-    return Answer(b64decode(stored["body"]), stored["properties"], stored["has_id_of_call"])
+    return Answer(
+        **{name: stored[name] for name in Answer._fields} | {"body": b64decode(stored["body"])}
+    )
 
 
 def has_all_events(stored: Mapping[str, Any]) -> bool:

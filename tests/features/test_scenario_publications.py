@@ -227,3 +227,20 @@ def test_a_shard_refuses_a_pattern_that_would_hear_the_other_shards(monkeypatch,
     entries[0] = Subscription(BUS, name, hear, key=key)
     with pytest.raises(SettingsError, match="by its name alone"):
         compose(shard)
+
+
+def test_a_repeated_call_gets_the_answer_of_a_handler_again(world_of):
+    def answer(call: RawMessage) -> Publish:
+        arguments = [
+            {"exchange": "", "routing_key": key, "body": [key]} for key in (call.reply_to, "other")
+        ]
+        return Publish(gauge_id=1, arguments=arguments)
+
+    world = world_of(with_publications, SUBSCRIPTIONS=(Subscription.of_queue("calls", answer),))
+    world.deliver("calls", RawMessage(message_id="1", reply_to="first", correlation_id="a"))
+    world.deliver("calls", RawMessage(message_id="1", reply_to="second", correlation_id="b"))
+    assert [(each.routing_key, each.body, each.correlation_id) for each in world.publications] == [
+        ("first", ["first"], "a"),
+        ("other", ["other"], "a"),
+        ("second", ["first"], "b"),
+    ]

@@ -57,6 +57,9 @@ def test_the_function_gets_the_message_as_it_was_sent(world_with):
         content_type="application/xml",
         content_encoding="gzip",
         reply_to="caller",
+        app_id="till",
+        priority=0,
+        user_id="ann",
     )
     world = world_with(
         Subscription.of_queue("old", remember), Subscription("bank", "Paid", remember, version=None)

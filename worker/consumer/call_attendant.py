@@ -77,6 +77,7 @@ class CallAttendant(Surroundings):
         finally:
             with self._mutex:
                 self._call = None
+                self._activity.note_blocked_call(0.0)
 
     def _run(self) -> None:
         while True:
@@ -88,8 +89,9 @@ class CallAttendant(Surroundings):
 
     def _attend(self, call: _RunningCall, since: float) -> None:
         if call.watch.last_wait_at > since:
-            call.ends_at += monotonic() - since
-            self._note_wait(call, since)
+            self._note_wait(call, monotonic() - since)
+        else:
+            self._activity.note_blocked_call(0.0)
         if self._stop:
             call.watch.patience = 0
         if monotonic() < call.ends_at:
@@ -97,8 +99,9 @@ class CallAttendant(Surroundings):
             with suppress(BrokerUnavailable, StopRequested):  # The main thread meets these again.
                 self._pause.wait_for_data(0)
 
-    def _note_wait(self, call: _RunningCall, since: float) -> None:
-        self._activity.note_lock_wait(since)
+    def _note_wait(self, call: _RunningCall, seconds: float) -> None:
+        call.ends_at += seconds
+        self._activity.note_blocked_call(self._activity.call_blocked_seconds + seconds)
         if not call.has_waited:
             call.has_waited = True
             log.warning("a callback waits for a lock", command_id=str(self._activity.command))

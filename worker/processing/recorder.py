@@ -185,7 +185,7 @@ class Recorder:
         for publication in publications:
             self._batch.publications.add(publication, self._batch.shared_time())
         self._answers = [
-            Answer(each.body, each.properties, _has_id_of_call(each, message))
+            Answer(each.body, each.is_json, each.properties, _has_id_of_call(each, message))
             for each in publications
             if (each.exchange, each.routing_key) == ("", caller)
         ]
@@ -194,7 +194,7 @@ class Recorder:
         assert item.event is not None
         call = item.event.message
         subject = self.subject_of(item) or Subject("", "")
-        for body, properties, has_id_of_call in self._batch.inbox.answers(entry):
+        for body, is_json, properties, has_id_of_call in self._batch.inbox.answers(entry):
             new_id = call.correlation_id if has_id_of_call else None
             publication = EncodedPublication(
                 exchange="",
@@ -202,7 +202,7 @@ class Recorder:
                 mandatory=False,
                 properties=with_correlation_id(properties, new_id) if new_id else properties,
                 body=body,
-                is_json=False,
+                is_json=is_json,
                 aggregate_type=subject.type,
                 aggregate_id=subject.id,
                 command_id=entry.command_id,

@@ -60,6 +60,7 @@ class Activity:
     describe_command: Callable[[], CommandDetails] = CommandDetails  # describes `command`
     # The start and the end of each period in which commands waited for a lock, in monotonic time.
     lock_wait_periods: tuple[tuple[float, float], ...] = ()
+    call_blocked_seconds: float = 0.0  # for which a callback has been waiting for a lock
     crash_counts: CommandCrashCounts = field(default_factory=CommandCrashCounts)
     _is_report_requested: bool = False
     _build_subscription_report: Callable[[], SubscriptionReport] | None = None
@@ -139,6 +140,9 @@ class Activity:
             started_at = periods[-1][0]
             periods = periods[:-1]
         self.lock_wait_periods = (*periods, (started_at, monotonic()))[-MAX_LOCK_WAIT_PERIODS:]
+
+    def note_blocked_call(self, seconds: float) -> None:
+        self.call_blocked_seconds = seconds
 
     def note_task_load(self, held_tasks: int, busy_seconds: float) -> None:
         """Record the tasks that a task process holds, and add to its busy time.

@@ -191,6 +191,8 @@ class Health:
                 states[stuck_in_command(command_id)] = blocked_seconds
             else:
                 states[ProcessState.BLOCKED] = blocked_seconds
+        elif (seconds := self.activity.call_blocked_seconds) > MAIN_LOOP_STUCK_AFTER_SECONDS:
+            states[ProcessState.BLOCKED] = seconds
         elif problem := self._problem:
             states[problem.state] = 0.0
         elif self._is_blocked:

@@ -22,6 +22,9 @@ PROPERTIES = {
     "correlation_id": "c-1",
     "content_type": "application/x-own",
     "content_encoding": "binary",
+    "reply_to": "answers",
+    "expiration": "600000",
+    "priority": 0,
 }
 RAW = b"\xff\0<a/>"
 

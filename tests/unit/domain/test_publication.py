@@ -37,6 +37,10 @@ def nested(depth):
         ({"message_id": 7}, TypeError, "`message_id`"),
         ({"type": "a\0"}, ValueError, "NUL"),
         ({"correlation_id": "\ud800"}, ValueError, "surrogate"),
+        ({"expiration": 60}, TypeError, "`expiration`"),
+        ({"expiration": "1 min"}, ValueError, "digits"),
+        ({"priority": 256}, ValueError, "0 to 255"),
+        ({"priority": "1"}, ValueError, "0 to 255"),
         ({"mandatory": "no"}, TypeError, "True or False"),
         ({"headers": [("a", 1)]}, TypeError, "dictionary"),
         ({"headers": {"CC": ["a"]}}, ValueError, "CC"),
@@ -56,7 +60,7 @@ def test_the_constructor_names_what_it_refuses(arguments, error, words):
 
 def test_the_largest_headers_and_properties_fit_one_frame():
     headers = nested(MAX_HEADERS_DEPTH) | {"text": "x" * (MAX_HEADERS_BYTES - 200)}
-    names = dict.fromkeys(OPTIONAL_PROPERTIES, "x" * 255)
+    names = dict.fromkeys(OPTIONAL_PROPERTIES, "1" * 255) | {"priority": 255}
     publication = Publication(exchange="bank", body={}, headers=headers, **names)
     properties = pika.BasicProperties(headers=publication.headers, app_id="x" * 255, **names)
     assert len(pika.frame.Header(1, 0, properties).marshal()) < 2**17
