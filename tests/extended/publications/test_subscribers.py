@@ -70,7 +70,8 @@ def test_aio_pika_gets_what_was_given(sent):
     assert (json.loads(first.body), first.headers, first.routing_key) == (BODY, {}, "a.b")
     assert (first.content_type, first.content_encoding) == ("application/json", None)
     assert (second.body, second.headers, second.routing_key) == (RAW, HEADERS, "é")
-    assert {name: getattr(second, name) for name in PROPERTIES} == PROPERTIES
+    in_seconds = {"expiration": 600.0}
+    assert {name: getattr(second, name) for name in PROPERTIES} == PROPERTIES | in_seconds
 
 
 @pytest.fixture
