@@ -269,3 +269,10 @@ class ReloadableUrl(str):
 def reload_url_if_from_file(url: str) -> str:
     """Return the current value of a URL, reading its file again if it came from one."""
     return url.reload() if isinstance(url, ReloadableUrl) else url
+
+
+def working_folder() -> Path:
+    try:
+        return Path.cwd()
+    except FileNotFoundError:  # It was deleted. Absolute paths still work.
+        return Path()

@@ -15,7 +15,11 @@ import psycopg
 import sqlalchemy as sa
 
 from persistence.columns.sqlite_compiler import UnitCompiler
-from persistence.config.environment import parse_database_url, reload_url_if_from_file
+from persistence.config.environment import (
+    parse_database_url,
+    reload_url_if_from_file,
+    working_folder,
+)
 from persistence.engine import errors, sessions
 from persistence.engine.attendant import Attendant, Watch
 from persistence.engine.errors import translate_driver_errors
@@ -87,7 +91,7 @@ class Database(AbstractContextManager["Database"]):
         self.deadline_seconds = deadline or inf
         self.lock_wait_seconds = lock_timeout or self.deadline_seconds / 3
         self.attendant = Attendant(self._connect, self.deadline_seconds)
-        self._folder = _working_folder()  # The project's code may call `os.chdir` later.
+        self._folder = working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
         self._is_read_only = read_only
         self._sqlite_begin_statement = "BEGIN" if read_only else "BEGIN IMMEDIATE"
@@ -407,13 +411,6 @@ def is_own_engine(engine: sa.Engine) -> bool:
 
 def _avoid_sorting(connection: Any, record: object) -> None:
     connection.configure(_AVOID_SORTING)
-
-
-def _working_folder() -> Path:
-    try:
-        return Path.cwd()
-    except FileNotFoundError:  # It was deleted. Absolute paths still work.
-        return Path()
 
 
 def _resolve_paths(url: sa.URL, folder: Path) -> sa.URL:

@@ -6,17 +6,16 @@ That happens in a process of its own, since it may do what one process must not 
 import os
 import subprocess
 import sys
-from pathlib import Path
 from threading import Event, Thread
 from time import monotonic, sleep
 
+from persistence.config.environment import working_folder
 from worker.runtime.logs.logger import log
 
 INTERVAL_SECONDS = 10.0
 TIMEOUT_SECONDS = 60.0
 _PROGRAM = "from worker.cli.resources import start_project_and_exit; start_project_and_exit()"
-# The project's code may change these later.
-_FOLDER = Path.cwd()
+_FOLDER = working_folder()  # The project's code may call `os.chdir` later.
 
 
 class Declarer:

@@ -53,6 +53,7 @@ class FakeBatches:
 
 class FakeBroker:
     blocked = False
+    virtual_host = None
 
     def __init__(self) -> None:
         self.steps = 0
