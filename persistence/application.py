@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from threading import get_ident
 from typing import Any
 
-from sqlalchemy import Connection, Engine, MetaData, event
+from sqlalchemy import Connection, Engine, MetaData, QueuePool, event
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
 from persistence.columns import metadata
@@ -13,7 +13,7 @@ from persistence.engine.attendant import Watch
 from persistence.engine.database import Database, is_own_engine
 from persistence.engine.own_schema import foreign_metadata
 from persistence.held.django import DjangoHold, is_django_connection
-from persistence.held.engines import EngineHold, PlainHold, is_held
+from persistence.held.engines import EngineHold, PlainHold, engine_of, is_held
 from persistence.held.examination import Terms
 from persistence.held.hold import Hold
 from persistence.held.sessions import find_hook_of_sessionmaker
@@ -23,6 +23,7 @@ __all__ = [
     "Session",
     "create_hold",
     "find_hook_of_sessionmaker",
+    "has_kept_connection",
     "is_database_of_application",
     "is_django_connection",
     "noticing_other_commits",
@@ -54,6 +55,14 @@ def create_hold(source: Any, database: Database, watch: Watch, terms: Terms) -> 
     if is_django_connection(source):
         return DjangoHold(database, watch, terms, source)
     return EngineHold(database, watch, terms, source)
+
+
+def has_kept_connection(source: object) -> bool:
+    """Tell whether a connection of a service's `database` is in use, so that it cannot be held."""
+    if not isinstance(source, Engine | sessionmaker | scoped_session):
+        return False
+    pool = engine_of(source).pool
+    return isinstance(pool, QueuePool) and pool.checkedout() > 0
 
 
 @contextmanager

@@ -8,7 +8,7 @@ from uuid import UUID
 import schemas.builtin
 from domain.messages import Command
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
-from persistence.application import find_hook_of_sessionmaker
+from persistence.application import find_hook_of_sessionmaker, has_kept_connection
 from persistence.engine import errors
 from persistence.unit_of_work import UnitOfWork
 from schemas.catalogue import SchemaCatalogue
@@ -169,7 +169,8 @@ def check_service_databases(component: Component) -> None:
     """Check, at the start of a consumer, how the application services reach their tables.
 
     Raises:
-        SettingsError: A service would miss the hooks of the application's sessions.
+        SettingsError: A service would miss the hooks of the application's sessions, or a
+            callback may use a connection that is open already.
         PersistenceError: Its database is not ours, forbids our tables, or is away.
     """
     handled = [each for each in component.definition.services if not isinstance(each, Callback)]
@@ -181,6 +182,14 @@ def check_service_databases(component: Component) -> None:
             " pass the engine."
         )
     component.check_service_connections()
+    for callback in component.definition.callbacks:
+        if has_kept_connection(callback.database):
+            raise SettingsError(
+                f"SERVICES: the `database` of {callback!r} has lent a connection before the first"
+                " message. Commits on that would not be part of a message's transaction. Let the"
+                " callback take a connection for each message, and end what a session has begun."
+                " If the connection is for other work, take it from another engine."
+            )
     for service in component.definition.services:
         if service.database is not None:
             with suppress(errors.CommandLocked):  # Its commands will wait for that lock.

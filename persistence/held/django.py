@@ -12,6 +12,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.held.examination import Terms
 from persistence.held.hold import Hold
+from persistence.held.hook_values import PostponedHook
 from persistence.held.stand_ins import AutocommitStandIn
 
 
@@ -32,6 +33,7 @@ class DjangoHold(Hold):
         self.django_alias = source.alias
         self._driver: Any = None
         self._is_close_due = False
+        self._postponed: list[PostponedHook] = []
 
     @property
     def session(self) -> NoReturn:
@@ -60,6 +62,12 @@ class DjangoHold(Hold):
             self._leave_blocks()
             if self._is_close_due:
                 wrapper.close()
+
+    def end_code(self) -> None:
+        super().end_code()
+        for hook in self._postponed:
+            hook.note_end_of_code()
+        self.hooks += self._postponed
 
     def take_connection(self) -> Any:
         wrapper = self._wrapper
@@ -99,7 +107,10 @@ class DjangoHold(Hold):
     def _on_commit(self, func: Callable[[], object], robust: bool = False) -> None:
         if not callable(func):
             raise TypeError("on_commit() takes a function.")
-        type(self._wrapper).on_commit(self._wrapper, partial(self.hooks.append, func))
+        type(self._wrapper).on_commit(self._wrapper, partial(self._postpone, func))
+
+    def _postpone(self, function: Callable[[], object]) -> None:
+        self._postponed.append(PostponedHook(function))
 
     def _leave_blocks(self) -> None:
         """Have Django connect anew, if the code has not ended its transaction."""

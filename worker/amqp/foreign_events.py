@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Mapping
+from math import isfinite
 from typing import Any
 
 from persistence.waiting.encoding import encode_headers, is_retry_header
@@ -116,7 +117,7 @@ def _to_json_value(value: object, depth: int) -> object:
     if isinstance(value, list) and depth:
         return [_to_json_value(item, depth - 1) for item in value]
     if isinstance(value, float):
-        return value
+        return value if isfinite(value) else str(value)
     if value is None or isinstance(value, int):
         return to_storable_scalar(value)
     return to_storable_text(value, _MAX_HEADER_TEXT_BYTES)

@@ -48,6 +48,8 @@ class Interceptor(Protocol):
 
     def take_verdict(self, tag: int | None, verdict: Verdict) -> bool: ...
 
+    def note_amqp_rollback(self) -> None: ...
+
 
 def current_interceptor() -> Interceptor | None:
     return getattr(_thread, "interceptor", None)
@@ -76,6 +78,7 @@ def _wrap_libraries() -> None:
     _wrap(BlockingChannel, "basic_ack", _ack)
     _wrap(BlockingChannel, "basic_nack", _nack)
     _wrap(BlockingChannel, "basic_reject", _reject)
+    _wrap(BlockingChannel, "tx_rollback", _roll_back)
     if find_spec("amqp"):  # Celery imports it only in the middle of its first `delay`.
         for name in ("basic_publish", "basic_publish_confirm"):
             _wrap(import_module("amqp").Channel, name, _publish_by_amqp)
@@ -122,13 +125,16 @@ def _tells_nothing(data: object) -> bool:
         return False
     if len(data) <= 1 or data[:5] == b"AMQP\0":
         return True
-    if len(data) <= _FRAME_PREFIX.size:
-        return False
-    frame_type, size = _FRAME_PREFIX.unpack_from(data)
-    payload = data[_FRAME_PREFIX.size :]
-    is_frame = len(payload) == size + 1 and payload[size] == spec.FRAME_END
-    is_chatter = frame_type in (spec.FRAME_METHOD, spec.FRAME_HEARTBEAT)
-    return is_frame and is_chatter and payload[:4] != _PUBLISH_METHOD
+    rest = bytes(data)
+    while len(rest) > _FRAME_PREFIX.size:
+        frame_type, size = _FRAME_PREFIX.unpack_from(rest)
+        payload = rest[_FRAME_PREFIX.size :]
+        is_frame = len(payload) > size and payload[size] == spec.FRAME_END
+        is_chatter = frame_type in (spec.FRAME_METHOD, spec.FRAME_HEARTBEAT)
+        if not (is_frame and is_chatter) or payload.startswith(_PUBLISH_METHOD):
+            return False
+        rest = payload[size + 1 :]
+    return not rest
 
 
 def _log(interceptor: Interceptor, go_on: Callable[[], None], *_: object, **__: object) -> None:
@@ -193,6 +199,11 @@ def _reject(
 ) -> None:
     if not interceptor.take_verdict(delivery_tag, Verdict.of_refusal(requeue)):
         go_on()
+
+
+def _roll_back(interceptor: Interceptor, go_on: Callable[[], object], channel: object) -> object:
+    interceptor.note_amqp_rollback()
+    return go_on()
 
 
 # py-amqp

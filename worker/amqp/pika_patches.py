@@ -6,6 +6,7 @@ message forever.
 """
 
 import struct
+from contextvars import ContextVar
 from datetime import UTC, datetime
 from math import isfinite
 from typing import Any
@@ -32,6 +33,9 @@ _INTEGER_FORMAT_BY_TYPE_CODE = {
 }
 _AMQP_TIMESTAMP_TYPE_CODE = b"T"
 _ARRAY_AND_TABLE_TYPE_CODES = (b"A", b"F")
+
+# Otherwise a whole number becomes an integer, and one that JSON lacks becomes a marker.
+keeps_floats = ContextVar("keeps_floats", default=False)
 
 
 def patch_pika_to_tolerate_bad_headers() -> None:
@@ -87,6 +91,8 @@ def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tup
     if float_format:
         (number,) = float_format.unpack_from(encoded, value_start)
         value_end = value_start + float_format.size
+        if keeps_floats.get():
+            return number, value_end
         if not isfinite(number):
             return UNREADABLE_HEADER_MARKER, value_end
         if number.is_integer():

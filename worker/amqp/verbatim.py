@@ -15,6 +15,7 @@ from persistence.waiting.encoding import encode_headers
 from schemas.envelope import Envelope
 from schemas.raw_message import RawMessage
 from worker.amqp.foreign_events import is_broker_header, raw_message_of, to_json_object
+from worker.amqp.pika_patches import keeps_floats
 from worker.amqp.wire import AmqpMessage, ReceivedMessage
 
 ENCODED_PROPERTY = "encoded"  # among the stored properties of a publication
@@ -38,7 +39,8 @@ def _encode(properties: BasicProperties) -> str:
 
 def _decode(text: str) -> BasicProperties:
     decoded = BasicProperties()
-    decoded.decode(b64decode(text))
+    with keeps_floats.set(True):
+        decoded.decode(b64decode(text))
     return build_properties(vars(decoded))  # without the attributes that our patch adds
 
 

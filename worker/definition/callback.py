@@ -51,7 +51,7 @@ class Callback(Service):
     Each exchange must be in `PUBLICATION_EXCHANGES`, also `""`. There, only a routing key that
     equals `reply_to` is an answer. Any other feeds a work queue, and has the promises of a
     publication. What a hook of `on_commit` or `after_commit` publishes is stored by a second
-    transaction, so a kill can lose it.
+    transaction. So it comes after the function's own publications, and a kill can lose it.
 
     `method.redelivered` is also true in each further attempt. A call may take four heartbeats,
     which are two minutes by default. On PostgreSQL, it may also wait for locks without limit, and

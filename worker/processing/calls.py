@@ -30,6 +30,10 @@ _OWN_REPEAT_MESSAGE = (
     " repeat. Count the rounds in a header that the id depends on, as the default one does. Or"
     " requeue the message by `basic_nack`."
 )
+_ROLLBACK_MESSAGE = (
+    "The callback calls `tx_rollback`, which cannot take back a publication in the outbox. Remove"
+    " the transaction of AMQP, and publish after the database's commit."
+)
 
 
 class Requeued(Exception):
@@ -93,6 +97,9 @@ class EarlyCallGuard:
     def take_verdict(self, tag: int | None, verdict: Verdict) -> bool:
         return False
 
+    def note_amqp_rollback(self) -> None:
+        """Do nothing, since no publication was taken."""
+
 
 def guarding_early_calls(service: Service, hold: Hold) -> AbstractContextManager[None]:
     if service.database is None or service.early_calls:
@@ -137,11 +144,15 @@ class Call(EarlyCallGuard):
             case Verdict.REQUEUE:
                 raise Requeued("The callback has asked to get the message again.")
             case Verdict.REJECT:
-                return NotAcknowledged(f"The callback has rejected the message. {_KEPT_NOTE}")
+                return NotAcknowledged(
+                    f"The callback has rejected the message. {_KEPT_NOTE} No dead-letter exchange"
+                    " gets it. To have it tried again, requeue it."
+                )
             case None if not self._callback.auto_ack:
                 return NotAcknowledged(
                     f"The callback has returned without a verdict. {_KEPT_NOTE} If it acknowledges"
-                    " later or never, pass `auto_ack=True`."
+                    " later or never, make sure that it commits each message, and pass"
+                    " `auto_ack=True`."
                 )
         return None
 
@@ -173,6 +184,10 @@ class Call(EarlyCallGuard):
             return False
         self._verdict = self._verdict or verdict
         return True
+
+    def note_amqp_rollback(self) -> None:
+        if self._publications:
+            self.refuse(_ROLLBACK_MESSAGE)
 
     def take_from_pika(self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool) -> bool:
         may_await_answer = message.properties.reply_to not in (None, self._reply_to)

@@ -18,6 +18,7 @@ from persistence.outbox.publications import EncodedPublication, PublicationRow
 from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from schemas.codec import uuid_or_none
+from worker.amqp.verbatim import ENCODED_PROPERTY
 from worker.amqp.wire import CAUSATION_HEADER, to_storable_text
 from worker.component import Component
 from worker.processing.log_lines import outgoing_message_log_line
@@ -25,6 +26,7 @@ from worker.runtime.exceptions import NotReplayable
 from worker.runtime.logs.logger import log
 
 NO_QUEUE_REASON = "It is mandatory, and no queue has taken it."
+_ADVICE_FOR_CALLBACK = " A callback gets no `UnroutableError`. Bind a queue, and replay it."
 
 # A property of the dead letter: `event` or `reply`. A command has none.
 _SENT_AS_PROPERTY = "sent-as"
@@ -111,6 +113,8 @@ def _to_dead_letter(publication: EncodedPublication, reason: str) -> DeadLetter:
     }
     own: object = publication.properties  # Another program may have written the row.
     type_ = own.get("type") if isinstance(own, dict) else None
+    if reason == NO_QUEUE_REASON and isinstance(own, dict) and ENCODED_PROPERTY in own:
+        reason += _ADVICE_FOR_CALLBACK
     return DeadLetter(
         kind=DEAD_LETTER_KIND_UNSENDABLE,
         reason=to_storable_text(

@@ -169,6 +169,20 @@ def django_on_commit_that_writes(ch, method, properties, body):
 
 
 @consumes(connection)
+def django_on_commit_that_saves(ch, method, properties, body):
+    order = Order.objects.create(**json.loads(body))
+
+    def count_up():
+        order.amount += 1
+        order.save()
+
+    transaction.on_commit(count_up)
+    order.status = "paid"
+    order.save()
+    ch.basic_ack(method.delivery_tag)
+
+
+@consumes(connection)
 def django_iterator_and_cursor(ch, method, properties, body):
     Order.objects.bulk_create([Order(**json.loads(body))], ignore_conflicts=True)
     for order in Order.objects.order_by("id").iterator(chunk_size=1):

@@ -58,17 +58,6 @@ def raw_bulk_load(ch, method, properties, body):
     ch.basic_ack(method.delivery_tag)
 
 
-module_connection = psycopg2_engine.raw_connection()
-
-
-@consumes(psycopg2_engine)
-def module_level_raw_connection(ch, method, properties, body):
-    with module_connection.cursor() as cur:
-        cur.execute(INSERT, json.loads(body))
-    module_connection.commit()
-    ch.basic_ack(method.delivery_tag)
-
-
 @cache
 def get_connection():
     return psycopg2_engine.raw_connection()

@@ -303,15 +303,6 @@ class Batcher:
 consumes(engine, "commit_for_three_messages")(Batcher())
 consumes(engine, "commit_for_three_messages_with_auto_ack", auto_ack=True)(Batcher())
 
-module_connection = engine.connect()
-
-
-@consumes(engine)
-def module_level_connection(ch, method, properties, body):
-    with module_connection.begin():
-        module_connection.execute(insert(Order).values(json.loads(body)))
-    ch.basic_ack(method.delivery_tag)
-
 
 @consumes(engine)
 def commit_for_each_message(ch, method, properties, body):

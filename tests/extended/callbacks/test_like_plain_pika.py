@@ -114,7 +114,6 @@ SAME = {
     "psycopg2_session": ORDERS,
     "raw_connection": WITH_A_DUPLICATE,
     "raw_bulk_load": ORDERS,
-    "module_level_raw_connection": ORDERS,
     "with_the_drivers_connection": ORDERS,
     "commit_by_the_cursor": ORDERS,
     "bare_psycopg2": ORDERS,
@@ -125,8 +124,8 @@ SAME = {
     "django_atomic": ORDERS,
     "django_integrity_error_outside_atomic": WITH_A_DUPLICATE,
     "django_decorated": ORDERS,
-    "django_publication_after_on_commit": ORDERS,
     "django_on_commit_that_writes": ORDERS,
+    "django_on_commit_that_saves": ORDERS,
     "django_iterator_and_cursor": ORDERS,
     "django_manual_transaction": ORDERS,
     "django_reconnect_if_unusable": WITH_A_DUPLICATE,
@@ -160,7 +159,6 @@ SAME = {
     "bound_method_that_keeps_its_channel": ORDERS,
     "partial_function": ORDERS,
     "lambda_function": ORDERS,
-    "amqp_transaction_on_an_own_channel": WITH_A_DUPLICATE,
     "publish_to_nobody": ORDERS,
 }
 
@@ -184,7 +182,6 @@ REFUSED = {
     "audit_that_survives_a_rollback": Refusal("end the first", ("audit_after_the_rollback",)),
     "autocommit_option": Refusal("Remove that", ("commit_for_each_message",)),
     "engine_for_each_message": Refusal("`database`", ("commit_for_each_message",)),
-    "module_level_connection": Refusal("`database`", ("commit_for_each_message",)),
     "after_commit_hook_and_a_later_rollback": Refusal(
         "a new session", ("after_commit_hook_and_a_new_session",)
     ),
@@ -197,6 +194,7 @@ REFUSED = {
         "early_calls", ("allowed_call_after_the_commit", "call_in_after_commit")
     ),
     "call_on_the_consumers_channel": Refusal("of your own", ("call_before_the_commit",)),
+    "amqp_transaction_on_an_own_channel": Refusal("`tx_rollback`", (), WITH_A_DUPLICATE),
     "amqp_transaction": Refusal("Remove the call", ("partial_function",)),
     "retry_at_the_end_of_the_queue": Refusal(
         "Count the rounds",
@@ -221,7 +219,6 @@ FAILING = (
     "several_commits",
     "after_commit_hook",
     "raw_bulk_load",
-    "module_level_raw_connection",
     "with_the_drivers_connection",
     "commit_by_the_cursor",
     "django_signal",
@@ -231,7 +228,13 @@ FAILING = (
     "connection_for_each_message",
 )
 REMEDIES = [(name, mended) for name, refusal in REFUSED.items() for mended in refusal.mended]
-COMPARED = SAME | REJECTING | {name: refusal.case for name, refusal in REFUSED.items()}
+LATE_HOOK = "django_publication_after_on_commit"
+COMPARED = (
+    SAME
+    | REJECTING
+    | {LATE_HOOK: Case(orders("a"))}
+    | {name: refusal.case for name, refusal in REFUSED.items()}
+)
 CASES = (
     COMPARED
     | {mended: COMPARED[name] for name, mended in REMEDIES}
@@ -285,6 +288,14 @@ def test_a_callback_leaves_the_same_rows_and_messages(comparison, name):
     assert result.reasons == []
     assert result.effects == comparison.under_pika[name].effects
     assert result.effects != NO_EFFECTS
+
+
+def test_what_a_hook_publishes_comes_after_the_rest(comparison):
+    heard = comparison.run(LATE_HOOK).effects["subscriber"]
+    hook_first = comparison.under_pika[LATE_HOOK].effects["subscriber"]
+
+    assert len(heard) == 2
+    assert heard == hook_first[::-1]
 
 
 @pytest.mark.parametrize("name", REJECTING)

@@ -1,6 +1,6 @@
 """What a callback's verdict, or its lack of one, does to its commits and publications."""
 
-from contextlib import suppress
+from contextlib import closing, suppress
 from threading import Thread
 
 import pytest
@@ -13,6 +13,7 @@ from tests.support.databases import on_both
 from tests.support.old_callbacks import QUEUE, CallbackConsumer
 from tests.unit.persistence.held.judge import create_engine
 from worker import Callback
+from worker.composition import check_service_databases
 from worker.runtime.exceptions import SettingsError
 
 
@@ -201,3 +202,14 @@ async def coroutine(channel, method, properties, body):
 def test_a_wrong_entry_is_refused(function, options, error, words):
     with pytest.raises(error, match=words):
         Callback(QUEUE, function, **options)
+
+
+@on_both
+def test_the_start_refuses_a_connection_that_is_open_already(consume, sessions):
+    component = consume(lambda *_: None).component
+    with (
+        closing(sessions.kw["bind"].raw_connection()),
+        pytest.raises(SettingsError, match="a connection for each message"),
+    ):
+        check_service_databases(component)
+    check_service_databases(component)
