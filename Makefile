@@ -52,7 +52,7 @@ demo: .venv/runnable ## the whole story on your terminal; stops what it starts
 example: setup ## examples/shop: one order of each fate (ARGS=--keep: keep it running)
 	@$(PYTHON) -m tools.example $(ARGS)
 
-example-wallet: setup ## examples/wallet: a hand-written consumer and its replacement, under the same kills
+example-wallet: setup ## examples/wallet: one callback under pika and under us, with the same kills
 	@$(PYTHON) -m tools.wallet $(ARGS)
 
 # `lint` formats and lints them. mypy runs here, where it finds the component and its cache.
@@ -61,7 +61,7 @@ example-test: setup ## the types and scenarios of the projects in examples
 		$(PYTHON) -m mypy --strict examples/$$project/$$project examples/$$project/tests || exit; \
 		(cd examples/$$project && "$(abspath $(PYTHON))" -m pytest -q) || exit; \
 	done
-	@cd examples/wallet && "$(abspath $(PYTHON))" -m pytest -q
+	@$(PYTHON) -m pytest -q tests/extended/adoption/test_adoption_page.py -k the_example
 
 run: .venv/runnable ## keep the component running, always with what was saved last
 	@echo "Starting ..."

@@ -72,6 +72,7 @@ nav:
   - How-to guides:
       - Existing code:
           - Replace a hand-written consumer: how-to/adopt.md
+          - Turn a callback into a handler: how-to/callback-to-handler.md
           - Begin without an aggregate: how-to/application-service.md
           - Use it with FastAPI: how-to/fastapi.md
           - Use it with Django: how-to/django.md

@@ -1,4 +1,4 @@
-"""`make example-wallet`: the old consumer of examples/wallet and its replacement, under kills."""
+"""`make example-wallet`: the callback of examples/wallet under pika and under us, with kills."""
 
 import json
 import os
@@ -37,7 +37,7 @@ QUEUE = "wallet.bookings"
 SUBSCRIBER = "statements"
 TIMEOUT_SECONDS = 120
 OLD = (("-m", "wallet.consumer"),)
-NEW = (("-m", "bookings", "consume"), ("-m", "bookings", "relay"))
+NEW = (("-m", "worker", "consume"), ("-m", "worker", "relay"))
 
 
 class Result(NamedTuple):
@@ -186,7 +186,7 @@ def _count_bookings(kill_count: int) -> int:
 def _environment(amqp_url: str, database_url: str) -> dict[str, str]:
     paths = (ROOT / "examples" / "wallet" / "src", ROOT)
     settings = {
-        "AGGREGATES": "bookings.component",
+        "AGGREGATES": "wallet.component",
         "AMQP_URL": amqp_url,
         "DATABASE_URL": database_url,
         "DATABASE_SCHEMA": "bookings",

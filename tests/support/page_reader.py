@@ -55,6 +55,9 @@ class Reader:
     def export(self, **settings: str) -> None:
         self._environment.update(settings)
 
+    def unset(self, name: str) -> None:
+        del self._environment[name]
+
     def follow(self, blocks: Iterable[Block]) -> None:
         for block in blocks:
             self._follow(block)

@@ -5,6 +5,7 @@ from pathlib import Path
 from tests.support import pages
 
 PAGE = "how-to/adopt.md"
+HANDLER_PAGE = "how-to/callback-to-handler.md"
 
 _PYPROJECT = """\
 [build-system]

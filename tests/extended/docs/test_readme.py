@@ -56,7 +56,7 @@ def test_the_service_works_after_a_real_installation(reader: Reader, origin: str
     ("excerpt", "page", "path"),
     [
         ("service", README, "shop/component.py"),
-        ("replacement", "how-to/adopt.md", "src/bookings/component.py"),
+        ("replacement", "how-to/adopt.md", "src/wallet/component.py"),
     ],
 )
 def test_an_excerpt_has_only_lines_of_a_tested_program(excerpt, page, path) -> None:

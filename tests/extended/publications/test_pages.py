@@ -10,7 +10,7 @@ import pytest
 from tests.support import interpreter, pages
 from tools.workers import ROOT, only
 
-ADOPTION, REFERENCE = "how-to/adopt.md", "reference/publications.md"
+HANDLER, REFERENCE = "how-to/callback-to-handler.md", "reference/publications.md"
 FURTHER_PARTS = """
 from sqlalchemy.orm import Session
 
@@ -66,15 +66,15 @@ def test_all(world):
 
 def test_the_listings_work_together(tmp_path):
     project = copytree(ROOT / "examples" / "wallet", tmp_path / "wallet")
-    component = project / "src" / "bookings" / "component.py"
+    listing = pages.files(HANDLER)["src/bookings/component.py"]
     parts = FURTHER_PARTS.format(
         joined=indent(pages.example("how-to/application-service.md", "joined session"), 8 * " "),
-        refusal=indent(pages.example(ADOPTION, "refusal"), 4 * " "),
+        refusal=indent(pages.example(HANDLER, "refusal"), 4 * " "),
         answer=pages.example(REFERENCE, "answer"),
         reaction=pages.example(REFERENCE, "reaction"),
     )
-    component.write_text(component.read_text() + parts)
-    (project / "tests" / "test_bookings.py").write_text(TEST)
+    (project / "src" / "wallet" / "component.py").write_text(listing + parts)
+    (project / "tests" / "test_callback.py").write_text(TEST)
     result = interpreter.run(["pytest", "-q"], only({}), project)
     assert "2 passed" in result.stdout, result.stdout + result.stderr
 

@@ -1,4 +1,0 @@
-from worker import main
-
-if __name__ == "__main__":
-    main()
