@@ -11,7 +11,8 @@
 -- it in DATABASE_NAME. If its name is `postgres`, you must export DATABASE_NAME=postgres. The script
 -- then creates the schema instead of a database, and changes no rights of other users. So everybody
 -- keeps the right to create temporary tables, and you grant the rights on the application's tables
--- yourself.
+-- yourself. The role of a service's `database` needs rights on the component's tables, and with a
+-- `Callback` also INSERT on `dead_letters`. The consumer prints that GRANT when it starts.
 --
 -- If the database has the component's tables already, do not run the script. Instead:
 --
