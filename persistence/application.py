@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from threading import get_ident
 from typing import Any
 
-from sqlalchemy import Connection, Engine, MetaData, QueuePool, event
+from sqlalchemy import URL, Connection, Engine, MetaData, QueuePool, event
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
 from persistence.columns import metadata
@@ -28,6 +28,7 @@ __all__ = [
     "is_django_connection",
     "noticing_other_commits",
     "register_service_metadata",
+    "url_of_django_connection",
 ]
 
 
@@ -55,6 +56,14 @@ def create_hold(source: Any, database: Database, watch: Watch, terms: Terms) -> 
     if is_django_connection(source):
         return DjangoHold(database, watch, terms, source)
     return EngineHold(database, watch, terms, source)
+
+
+def url_of_django_connection(connection: Any) -> URL:
+    names = connection.settings_dict
+    user, password, host, port = (
+        names[each] or None for each in ("USER", "PASSWORD", "HOST", "PORT")
+    )
+    return URL.create(connection.vendor, user, password, host, port, str(names["NAME"]))
 
 
 def has_kept_connection(source: object) -> bool:

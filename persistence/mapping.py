@@ -228,7 +228,8 @@ def _advice_for_missing_column(field_name: str) -> str:
     if field_name == "version":
         return (
             "every aggregate needs a version, so add an integer column to the model and to the"
-            " table (see docs/how-to/adopt.md), or name an existing one in `properties`"
+            " table (see docs/how-to/callback-to-handler.md), or name an existing one in"
+            " `properties`"
         )
     return "add the column there, name another one in `properties`, or leave the field out"
 

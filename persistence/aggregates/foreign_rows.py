@@ -58,7 +58,7 @@ def explain_changed_version(
     return (
         f"A trigger has stored the version {stored[row_id]} instead of {written[row_id]}. Let it"
         f" run only BEFORE UPDATE ON {key.table.name}, and WHEN (NEW.{name} <= OLD.{name})."
-        " See docs/how-to/adopt.md."
+        " See docs/how-to/callback-to-handler.md."
     )
 
 

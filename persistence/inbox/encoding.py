@@ -96,7 +96,7 @@ def encode_outcome(
     if details.private_events:
         stored[_PRIVATE_EVENTS_KEY] = [event._asdict() for event in details.private_events]
     if details.answers:
-        stored[ANSWERS_KEY] = list(map(_encode_answer, details.answers))
+        stored = with_answers(stored, details.answers)
     if details.follow_up_ids:
         stored["follow_up_ids"] = list(map(str, details.follow_up_ids))
     if details.error:
@@ -136,9 +136,13 @@ def _encode_answer(answer: Answer) -> dict[str, Any]:
 
 
 def _decode_answer(stored: Mapping[str, Any]) -> Answer:
-    return Answer(
-        **{name: stored[name] for name in Answer._fields} | {"body": b64decode(stored["body"])}
-    )
+    body = b64decode(stored["body"])
+    return Answer(body, stored["is_json"], stored["properties"], stored["has_id_of_call"])
+
+
+def with_answers(stored: Mapping[str, Any], answers: Sequence[Answer]) -> dict[str, Any]:
+    """Return a value of the column `outcome` with further answers."""
+    return {**stored, ANSWERS_KEY: [*stored.get(ANSWERS_KEY, ()), *map(_encode_answer, answers)]}
 
 
 def has_all_events(stored: Mapping[str, Any]) -> bool:

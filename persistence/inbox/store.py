@@ -10,7 +10,7 @@ from sqlalchemy import Executable, Select, bindparam, null, select, union_all
 
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
-from persistence.engine.errors import ConcurrentWrite
+from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
 from persistence.engine.lookups import ByKey
 from persistence.engine.paging import without_index
 from persistence.engine.queries import (
@@ -24,6 +24,7 @@ from persistence.inbox.encoding import (
     Subject,
     decode_details,
     encode_outcome,
+    with_answers,
 )
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import further_subjects, inbox
@@ -120,6 +121,16 @@ class Inbox:
         if entry.command_id in self._recorded:
             return entry.details.answers
         return decode_details(self._read_outcome_column(entry) or {}).answers
+
+    def add_answers(self, command_id: UUID, answers: Sequence[Answer]) -> None:
+        """Add to the answers of a command that has ended, at once. An erased row gets none."""
+        is_row = (inbox.c.component == self._component_name) & (inbox.c.command_id == command_id)
+        query = select(inbox.c.outcome).where(is_row).with_for_update()
+        for (stored,) in self._transaction.read(query, {}):
+            if stored:
+                update = inbox.update().where(is_row).values(outcome=with_answers(stored, answers))
+                with translate_driver_errors():
+                    self._transaction.execute(update)
 
     def _read_outcome_column(self, entry: InboxEntry) -> dict[str, Any] | None:
         rows = self._transaction.read(

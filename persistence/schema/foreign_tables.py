@@ -140,7 +140,10 @@ def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[_
 
 def _advice_for(mapping: Mapping, attribute: str, column: sa.Column[Any]) -> str:
     if attribute == "version":
-        return "Every aggregate needs a version: docs/how-to/adopt.md shows how to add its column."
+        return (
+            "Every aggregate needs a version: docs/how-to/callback-to-handler.md shows how to add"
+            " its column."
+        )
     if attribute == "id":
         return "Every aggregate needs an id: `properties` may name another unique column for it."
     # A key is mapped even without a field.

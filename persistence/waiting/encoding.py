@@ -140,8 +140,9 @@ _PUBLISHED_TYPE = "retry-type"
 # A foreign event is stored without the property `reply_to`, so that no outcome is sent there.
 _PUBLISHED_REPLY_TO = "retry-reply-to"
 _PUBLISHED_PRIORITY = "retry-priority"
-# The message of a callback is stored as a foreign event, with these two objects.
+# The message of a callback is stored as a foreign event, with these three objects.
 _DELIVERY = "retry-delivery"  # its encoded properties, and whether it was redelivered
+_OTHER_HEADERS = "retry-headers"  # those that other foreign events lose, for `forget` to search
 _COMMAND = "retry-command"  # the JSON of its command, which has only an id and a key
 _INTERNAL = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 # In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
@@ -296,6 +297,7 @@ class _Changes(TypedDict, total=False):
     published_reply_to: Annotated[str, _PUBLISHED_REPLY_TO]
     published_priority: Annotated[int, _PUBLISHED_PRIORITY]
     delivery: Annotated[dict[str, Any], _DELIVERY]
+    other_headers: Annotated[dict[str, Any], _OTHER_HEADERS]
     command: Annotated[dict[str, Any], _COMMAND]
 
 
@@ -363,6 +365,7 @@ def role_in_search(name: str) -> HeaderRole | None:
         _PUBLISHED_REPLY_TO: HeaderRole.SENDER,
         _CAUSE: HeaderRole.ID,
         _COMMAND: HeaderRole.ID,
+        _OTHER_HEADERS: HeaderRole.ID,
         _SCHEDULE: HeaderRole.SCHEDULE,
     }
     return roles.get(name, HeaderRole.OWN) if is_retry_header(name) else None

@@ -49,7 +49,7 @@ class CallbackConsumer:
         given = BasicProperties(**properties)
         message = message_from_pika(decoded(given), body)
         event = as_foreign_event(message, *route, QUEUE, given.priority)
-        event = keep_delivery(event, b"".join(given.encode()), is_redelivered=redelivered)
+        event = keep_delivery(event, given, is_redelivered=redelivered)
         self._count += 1
         self._intake.waiting.append(Delivery(self._count, False, event))
 

@@ -114,8 +114,7 @@ class Broker(AbstractContextManager["Broker"]):
 
     @property
     def virtual_host(self) -> VirtualHost:
-        connection = self._connection
-        return VirtualHost.of(connection.server_properties, connection.params.virtual_host)
+        return VirtualHost.of(self._connection)
 
     @property
     def blocked(self) -> bool:

@@ -356,9 +356,7 @@ class CallbackIntake(ForeignQueueIntake):
         self, message: ReceivedMessage, method: Any, properties: BasicProperties
     ) -> ReceivedMessage:
         event = super()._add_envelope(message, method, properties)
-        return keep_delivery(
-            event, vars(properties)["wire_bytes"], is_redelivered=method.redelivered
-        )
+        return keep_delivery(event, properties, is_redelivered=method.redelivered)
 
 
 def listen_to_exchange(

@@ -11,14 +11,16 @@ import ssl
 import struct
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cache, wraps
 from importlib import import_module
 from importlib.util import find_spec
-from typing import Any, Protocol
+from typing import Any, NoReturn, Protocol
 
 from pika import BasicProperties, spec
 from pika.adapters.blocking_connection import BlockingChannel
+from pika.channel import Channel
+from pika.exceptions import AMQPError
 
 from worker.amqp.stand_in import Verdict, build_message
 from worker.amqp.verbatim import build_properties
@@ -26,6 +28,7 @@ from worker.amqp.wire import AmqpMessage, VirtualHost
 
 _FRAME_PREFIX = struct.Struct(">BxxI")  # type, channel, size
 _PUBLISH_METHOD = struct.pack(">I", spec.Basic.Publish.INDEX)
+_THREAD_SAFE_MODULE = "pika.adapters.thread_safe_connection"
 _thread = threading.local()
 
 
@@ -37,6 +40,8 @@ class Interceptor(Protocol):
         """Whether nothing may go to another system now."""
 
     def refuse_call(self, target: str) -> None: ...
+
+    def refuse(self, reason: str) -> NoReturn: ...
 
     def take_from_pika(
         self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool
@@ -79,6 +84,10 @@ def _wrap_libraries() -> None:
     _wrap(BlockingChannel, "basic_nack", _nack)
     _wrap(BlockingChannel, "basic_reject", _reject)
     _wrap(BlockingChannel, "tx_rollback", _roll_back)
+    _wrap(Channel, "basic_publish", _publish_past_wrappers)
+    if find_spec(_THREAD_SAFE_MODULE):  # from pika 1.5 on
+        thread_safe = import_module(_THREAD_SAFE_MODULE).Channel
+        _wrap(thread_safe, "basic_publish", _publish_by_thread_safe_channel)
     if find_spec("amqp"):  # Celery imports it only in the middle of its first `delay`.
         for name in ("basic_publish", "basic_publish_confirm"):
             _wrap(import_module("amqp").Channel, name, _publish_by_amqp)
@@ -155,11 +164,56 @@ def _publish_by_pika(
     properties: BasicProperties | None = None,
     mandatory: bool = False,
 ) -> None:
-    connection = channel.connection._impl  # pika has no public way to these.
-    host = VirtualHost.of(connection.server_properties, connection.params.virtual_host)
+    connection = channel.connection
+    host = VirtualHost.of(connection._impl)  # pika has no public way to it.
     message = build_message(exchange, routing_key, body, properties)
     if not interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
         _publish_at_once(interceptor, go_on)
+    elif connection.is_open:
+        # Its messages may be all that has kept it alive. Its loss harms no publication.
+        with suppress(AMQPError):
+            connection.process_data_events(0)
+
+
+def _publish_by_thread_safe_channel(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: Any,
+    exchange: str,
+    routing_key: str,
+    body: str | bytes,
+    properties: BasicProperties | None = None,
+    mandatory: bool = False,
+    on_publish: object = None,
+) -> None:
+    host = VirtualHost.of(channel._channel.connection)
+    message = build_message(exchange, routing_key, body, properties)
+    if not interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
+        _publish_at_once(interceptor, go_on)
+    elif on_publish:
+        interceptor.refuse("The outbox confirms no publication. Leave out `on_publish`.")
+
+
+def _publish_past_wrappers(
+    interceptor: Interceptor,
+    go_on: Callable[[], None],
+    channel: Channel,
+    exchange: str,
+    routing_key: str,
+    body: str | bytes,
+    properties: BasicProperties | None = None,
+    mandatory: bool = False,
+) -> None:
+    """Refuse what belongs into the outbox: the caller may go on to wait for a confirm."""
+    message = build_message(exchange, routing_key, body, properties)
+    host = VirtualHost.of(channel.connection)
+    if interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
+        interceptor.refuse(
+            "The callback publishes by an asynchronous channel, or by a method that was bound"
+            " before the first message, as by `partial`. Write `channel.basic_publish(...)`, with"
+            " the channel that the callback gets, or one of a `BlockingConnection`."
+        )
+    _publish_at_once(interceptor, go_on)
 
 
 def _publish_at_once(interceptor: Interceptor, go_on: Callable[[], Any]) -> Any:
@@ -228,7 +282,9 @@ def _publish_by_amqp(
     if isinstance(body, str):
         body = body.encode(values.setdefault("content_encoding", "utf-8"))
     message = build_message(exchange or "", routing_key or "", body, build_properties(values))
-    host = VirtualHost.of(connection.server_properties, connection.virtual_host)
+    address = import_module("amqp.transport").to_host_port(connection.host)
+    cluster_name = connection.server_properties.get("cluster_name")
+    host = VirtualHost(cluster_name, connection.virtual_host, *address)
     if interceptor.take_from_amqp(message, host, mandatory=bool(mandatory)):
         return None
     return _publish_at_once(interceptor, go_on)

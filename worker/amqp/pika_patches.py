@@ -90,14 +90,7 @@ def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tup
     float_format = _FLOAT_FORMAT_BY_TYPE_CODE.get(encoded[offset])
     if float_format:
         (number,) = float_format.unpack_from(encoded, value_start)
-        value_end = value_start + float_format.size
-        if keeps_floats.get():
-            return number, value_end
-        if not isfinite(number):
-            return UNREADABLE_HEADER_MARKER, value_end
-        if number.is_integer():
-            return int(number), value_end
-        return number, value_end
+        return _read_float(number), value_start + float_format.size
     integer_format = _INTEGER_FORMAT_BY_TYPE_CODE.get(encoded[offset])
     if integer_format:
         (integer,) = integer_format.unpack_from(encoded, value_start)
@@ -109,6 +102,14 @@ def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tup
     if type(value) is datetime:  # pika 1.3 gives it no time zone.
         value = value.replace(tzinfo=UTC)
     return value, value_end
+
+
+def _read_float(number: float) -> object:
+    if keeps_floats.get():
+        return number
+    if not isfinite(number):
+        return UNREADABLE_HEADER_MARKER
+    return int(number) if number.is_integer() else number
 
 
 def _skip_undecodable_value(encoded: bytes, offset: int) -> tuple[Any, int]:

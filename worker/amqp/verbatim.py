@@ -65,24 +65,27 @@ class KeptDelivery(NamedTuple):
 
 
 def keep_delivery(
-    event: ReceivedMessage, encoded_properties: bytes, *, is_redelivered: bool
+    event: ReceivedMessage, properties: BasicProperties, *, is_redelivered: bool
 ) -> ReceivedMessage:
     """Add to a foreign event what its stored form lacks."""
-    delivery = {"properties": b64encode(encoded_properties).decode(), "redelivered": is_redelivered}
-    return event._replace(headers=event.headers | encode_headers(delivery=delivery))
+    arrived = vars(properties).get("wire_bytes")
+    text = b64encode(arrived).decode() if arrived else _encode(properties)
+    notes = encode_headers(delivery={"properties": text, "redelivered": is_redelivered})
+    headers = to_json_object(properties.headers or {})
+    if lost := {name: each for name, each in headers.items() if event.headers.get(name) != each}:
+        notes |= encode_headers(other_headers=lost)
+    return event._replace(headers=event.headers | notes)
 
 
-def encode_envelope(envelope: Envelope) -> bytes:
-    """Return the encoded properties of a message that a test has made up."""
-    values = vars(envelope) | {"headers": dict(envelope.headers) or None}
-    return b"".join(build_properties(values).encode())
+def properties_of(envelope: Envelope) -> BasicProperties:
+    return build_properties(vars(envelope) | {"headers": dict(envelope.headers) or None})
 
 
 def kept_delivery(event: ReceivedMessage) -> KeptDelivery:
     """Return the delivery of an event. One that was stored without it gets what its JSON has."""
     raw = raw_message_of(event)
     delivery = event.retry_headers.delivery
-    text = delivery.get("properties") or b64encode(encode_envelope(raw)).decode()
+    text = delivery.get("properties") or _encode(properties_of(raw))
     message = AmqpMessage(raw.exchange, raw.routing_key, event.body, _decode(text))
     return KeptDelivery(message, bool(delivery.get("redelivered")))
 

@@ -268,14 +268,19 @@ class AmqpMessage(NamedTuple):
 
 
 class VirtualHost(NamedTuple):
-    """The place to which a connection leads, whichever address and node it has taken."""
+    """The place to which a connection leads. Two brokers may well have one `cluster_name`."""
 
     cluster_name: object
     name: str
+    host: str
+    port: int
 
     @classmethod
-    def of(cls, server_properties: Mapping[str, Any] | None, name: str) -> VirtualHost:
-        return cls((server_properties or {}).get("cluster_name"), name)
+    def of(cls, connection: Any) -> VirtualHost:
+        """Return that of a `pika.connection.Connection`."""
+        cluster_name = (connection.server_properties or {}).get("cluster_name")
+        parameters = connection.params
+        return cls(cluster_name, parameters.virtual_host, parameters.host, parameters.port)
 
 
 def amqp_properties_for_outbox_message(message: OutgoingMessage, app_id: str) -> BasicProperties:

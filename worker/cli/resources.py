@@ -1,6 +1,7 @@
 """Helpers that load the settings, and open the database, for CLI commands."""
 
-from collections.abc import Iterator
+import operator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import NoReturn
 
@@ -26,7 +27,9 @@ def load_settings_and_logging(process_name: str | None = None) -> Settings:
     return settings
 
 
-def start_project(process_name: str) -> Settings:
+def start_project(
+    process_name: str, call: Callable[[Callable[[], object]], object] = operator.call
+) -> Settings:
     """Read the settings, configure logging, and call the functions in `ON_START`."""
     settings = load_settings_and_logging(process_name)
     definition = import_definition()
@@ -35,7 +38,7 @@ def start_project(process_name: str) -> Settings:
     packages |= {name.partition(".")[0] for name in definition.code_module_names if name}
     try:
         for function in definition.on_start:
-            function()
+            call(function)
             sentry.hide_secrets()  # It may have imported Sentry.
     finally:  # The project may have configured `logging` or structlog since.
         configure_logs(settings.log_level, settings.log_format, process_name, packages)
@@ -44,12 +47,17 @@ def start_project(process_name: str) -> Settings:
 
 def start_project_and_exit() -> NoReturn:
     """Be the short-lived process that runs `ON_START` again. Wait for none of its threads."""
-    try:
-        start_project("declare")
-    except BaseException:  # The project's code can raise anything.
-        log.exception("ON_START has raised")
-        exit_immediately(1)
-    exit_immediately(0)
+    failed = []
+
+    def call_and_go_on(function: Callable[[], object]) -> None:
+        try:
+            function()
+        except BaseException:  # The project's code can raise anything.
+            log.exception("a function of ON_START has raised; it must be safe to repeat")
+            failed.append(function)
+
+    start_project("declare", call_and_go_on)
+    exit_immediately(1 if failed else 0)
 
 
 @contextmanager

@@ -1,5 +1,6 @@
 """Does the main thread's chores while that is in a callback, and gives the callback the broker."""
 
+import socket
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -10,6 +11,7 @@ from typing import Any
 from persistence.engine.attendant import Watch
 from worker.amqp.broker import Broker
 from worker.amqp.reply_codes import CHANNEL_REPLY_CODES
+from worker.amqp.url import ParsedAmqpUrl, split_amqp_urls
 from worker.amqp.wire import VirtualHost
 from worker.consumer.lock import ConsumerLock
 from worker.processing.calls import Surroundings
@@ -62,8 +64,13 @@ class CallAttendant(Surroundings):
     def note_connection(self, broker: Broker) -> None:
         self._host = broker.virtual_host
 
-    def is_ours(self, host: VirtualHost) -> bool:
-        return host == self._host
+    def has_our_names(self, host: VirtualHost) -> bool:
+        own = self._host
+        return own is not None and (host.cluster_name, host.name) == (own.cluster_name, own.name)
+
+    def has_our_address(self, host: VirtualHost) -> bool:
+        nodes = map(ParsedAmqpUrl, split_amqp_urls(self._settings.amqp_url))
+        return any(each.port == host.port and _are_one_host(each.host, host.host) for each in nodes)
 
     @contextmanager
     def attending(self, watch: Watch) -> Iterator[None]:
@@ -119,3 +126,14 @@ class CallAttendant(Surroundings):
         name = f"{self._settings.component_name} callback"
         self._declarer = Broker(self._settings.amqp_url, name, heartbeat=0)
         return self._declarer.call_on_temporary_channel(method, **arguments)
+
+
+def _are_one_host(first: str, second: str) -> bool:
+    return first == second.lower() or not _addresses_of(first).isdisjoint(_addresses_of(second))
+
+
+def _addresses_of(host: str) -> set[object]:
+    try:
+        return {address[0] for *_, address in socket.getaddrinfo(host, None)}
+    except socket.gaierror:  # Another node of `AMQP_URL` may be gone.
+        return set()

@@ -138,7 +138,7 @@ class ConsumerLock:
         raise NotActive("another consumer is active")
 
     def renew_if_due(self) -> None:
-        """Keep the lock's session alive, without waiting. `ensure_held` deals with a loss."""
+        """Keep the lock's session alive, by one try. `ensure_held` deals with a loss."""
         if monotonic() >= self._next_check_at:
             with suppress(PersistenceError):
                 self.acquire()

@@ -42,7 +42,7 @@ class Callback(Service):
     | rejects it without requeue, or gives no verdict | Its commits and publications are kept, and the message becomes a dead letter. A replay runs it all again |
     | requeues it, or raises | All is undone, and the attempt fails |
     | calls `basic_publish` | A publication with the same body, properties and `mandatory`. Without a `delivery_mode`, it is persistent |
-    | publishes by a `BlockingChannel` of its own, to the virtual host of `AMQP_URL` | The same. But a message with a new `reply_to` is a call, and goes out at once |
+    | publishes by its own `BlockingConnection` or `pika.Connection`, to the address and the virtual host of `AMQP_URL` | The same. But a message with a new `reply_to` is a call, and goes out at once |
     | publishes there by py-amqp after a committed write, as Celery's `delay` does | A publication. So `delay().get()` cannot work |
     | calls another system after a committed write | All is undone, and the message becomes a dead letter. `logging` and datagrams are allowed |
     | calls `queue_*` or `exchange_*` | Sent at once, on a connection for that purpose |
@@ -67,7 +67,8 @@ class Callback(Service):
             equal keys keep their order. By default, all do.
         id: Takes the same, and returns an id that is unique in this queue, or `NO_ID`. By default,
             a repeat has the same exchange, routing key, properties, headers and body. A message
-            without a `message_id` is then never a repeat.
+            without a `message_id` is then never a repeat, nor is one with the header `x-death` or
+            `x-delay`: the callback may have delayed it.
         auto_ack: Whether a function that gives no verdict has succeeded.
         early_calls: Allow calls to other systems after a commit, although these cannot see it yet.
         metadata: As for a `Service`.
@@ -150,7 +151,8 @@ def _declare_handler(command_class: type[Command]) -> type[ServiceHandler]:
 
 
 def _derive_id(raw: RawMessage) -> object:
-    if not raw.message_id:
+    # A message that a callback has delayed can look the same in each round.
+    if not raw.message_id or {"x-death", "x-delay"} & raw.headers.keys():
         return NO_ID
     envelope = vars(replace(raw, body=b"")) | {"body": sha256(raw.body).hexdigest()}
     # Only what is set, so that a further attribute of `RawMessage` changes few ids.

@@ -53,7 +53,10 @@ class Surroundings:
         """Keep the process alive while a block takes long."""
         return nullcontext()
 
-    def is_ours(self, host: VirtualHost) -> bool:
+    def has_our_names(self, host: VirtualHost) -> bool:
+        return True
+
+    def has_our_address(self, host: VirtualHost) -> bool:
         return True
 
     def declare(self, method: str, arguments: dict[str, Any]) -> object:
@@ -80,7 +83,8 @@ class EarlyCallGuard:
         self.refuse(
             f"After a commit, the code calls {target}. But that commit becomes real only when the"
             " code returns. Move the call to Django's `on_commit` or to SQLAlchemy's"
-            " `after_commit`. If the other system never reads these rows, and a repeated call does"
+            " `after_commit`, or in a handler to a task."
+            " If the other system never reads these rows, and a repeated call does"
             " no harm, pass `early_calls=True`."
         )
 
@@ -130,7 +134,8 @@ class Call(EarlyCallGuard):
         # The callback may change its arguments.
         self._tag = self._method.delivery_tag
         self._reply_to = self._message.properties.reply_to
-        self._process_id: int | None = os.getpid()
+        self._process_id = os.getpid()
+        self._is_closed = False
         self._verdict: Verdict | None = None
         self._publications: list[EncodedPublication] = []
 
@@ -163,14 +168,14 @@ class Call(EarlyCallGuard):
         return publications
 
     def close(self) -> None:
-        self._process_id = None
+        self._is_closed = True
 
     def _find_running_call(self) -> Call:
         """Return the call of this thread. A thread that the callback has started has none."""
         current = current_interceptor()
         if isinstance(current, Call):
             return current
-        if self._process_id != os.getpid():
+        if self._is_closed or self._process_id != os.getpid():
             raise RuntimeError(
                 "The channel of a `Callback` is used after the callback has returned, or in another"
                 " process. Let the callback wait for its threads, and publish by itself."
@@ -198,10 +203,18 @@ class Call(EarlyCallGuard):
         return has_written and self._take(message, host, mandatory=mandatory)
 
     def _take(self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool) -> bool:
-        # After the real commit, a message that no relay would send can safely go out at once.
-        may_pass = self._hold.connection.is_committed and message.exchange not in self._exchanges
-        if may_pass or not self._surroundings.is_ours(host):
+        if not self._surroundings.has_our_names(host):
             return False
+        has_our_address = self._surroundings.has_our_address(host)
+        is_relayed = has_our_address and message.exchange in self._exchanges
+        if self._hold.connection.is_committed and not is_relayed:  # Now it is safe to send it.
+            return False
+        if not has_our_address:
+            self.refuse(
+                f"The callback publishes to {host.host}, port {host.port}. That broker has our"
+                " cluster's name, but AMQP_URL lacks its address. If it is ours, use one address"
+                " for both. Otherwise rename a cluster, by `rabbitmqctl set_cluster_name`."
+            )
         self.publish(message, mandatory=mandatory)
         return True
 
@@ -236,7 +249,8 @@ class Call(EarlyCallGuard):
 
     def declare(self, method: str, arguments: dict[str, Any]) -> object:
         try:
-            return self._surroundings.declare(method, arguments)
+            with intercepting(None):
+                return self._surroundings.declare(method, arguments)
         except BrokerUnavailable as error:
             if error.code in CHANNEL_REPLY_CODES:
                 raise stand_in.closed_by_broker(error.code, str(error)) from None

@@ -372,7 +372,7 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
     if isinstance(item.command, Task):
         is_from_event = isinstance(item.message.origin, FromEvent)
         return StartTask() if is_from_event else Wait(Reason.TASK, context.now)
-    headers = item.message.headers and item.message.command_headers
+    headers = item.message.command_headers
     version = read_expected_version(headers) if headers else None
     return _RUN_HANDLER_DECISION if version is None else Run(version)
 

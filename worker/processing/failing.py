@@ -1,10 +1,13 @@
 """Records a failure: stores the command for its next attempt, or makes a dead letter of it."""
 
+from collections.abc import Sequence
+
 from domain.exceptions import DomainError
 from domain.plain_errors import rejection_code
 from persistence.batches.batch import Batch
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_REUSED_ID
 from persistence.inbox import results
+from persistence.inbox.encoding import Answer
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import (
@@ -153,6 +156,7 @@ def record_rejection(
     batch: Batch,
     recorder: Recorder,
     failure_log: FailureLog,
+    answers: Sequence[Answer] = (),
 ) -> CommandResult:
     """Make a dead letter of a rejected internal command, since no sender would hear of it."""
     code = rejection_code(rejection)
@@ -163,7 +167,7 @@ def record_rejection(
     dead_letter = failure_texts.build_dead_letter(
         item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
     )
-    return recorder.record_failed(item, dead_letter)
+    return recorder.record_failed(item, dead_letter, answers=answers)
 
 
 def _error_to_report(decision: Fail) -> BaseException | None:

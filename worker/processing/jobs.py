@@ -22,6 +22,7 @@ from persistence.batches.service_batch import ServiceBatch
 from persistence.engine import errors
 from persistence.engine.attendant import Watch
 from persistence.engine.errors import PersistenceError
+from persistence.inbox.encoding import Details
 from persistence.inbox.results import RETRYING, CommandResult
 from persistence.outbox.publications import WORK_QUEUES, EncodedPublication
 from persistence.waiting.kinds import Reason
@@ -221,18 +222,18 @@ class JobRunner:
         assert item.command is not None
         observer = self._mode.observer
         recorder = Recorder(batch, self._component)
-        recorder.record_publications(item.message, call.take_publications())
+        answers = recorder.record_publications(item.message, call.take_publications())
         if refusal:
             if observer:
                 observer.refused(refusal)
-            return record_rejection(item, refusal, batch, recorder, failure_log)
+            return record_rejection(item, refusal, batch, recorder, failure_log, answers)
         if observer:
             type_ = item.message.type or ""
             observer.applied(
                 [CommandAccepted(command_id=item.command.command_id, command_type=type_)]
             )
         outcome = recorder.record_acceptance(item.command, item.message, version=None)
-        return recorder.record_applied(item, outcome)
+        return recorder.record_applied(item, outcome, Details(answers=answers))
 
     def _commit(self, item: DecodedMessage, batch: ServiceBatch) -> None:
         deletions = [batch.incoming.deletion_of(item.incoming.id)] if item.incoming else []
@@ -256,8 +257,9 @@ class JobRunner:
             return
         try:
             with self._component.open_batch() as batch:
-                for publication in publications:
-                    batch.publications.add(publication, batch.now())
+                recorder = Recorder(batch, self._component)
+                if answers := recorder.record_publications(item.message, publications):
+                    batch.inbox.add_answers(publications[0].command_id, answers)
                 batch.commit()
         except PersistenceError as error:
             line = command_log_line(self._component, item, "the publications of a hook are lost")

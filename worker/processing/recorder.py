@@ -89,7 +89,6 @@ class Recorder:
         self._component = component
         self._settings = component.settings
         self._service_commands = component.definition.service_commands
-        self._answers: Sequence[Answer] = ()  # of the command that is recorded next
 
     # Results
 
@@ -119,7 +118,11 @@ class Recorder:
         return self._record_outcome(item, results.REJECTED, outcome)
 
     def record_failed(
-        self, item: DecodedMessage, dead_letter: DeadLetter, public_reason: str | None = None
+        self,
+        item: DecodedMessage,
+        dead_letter: DeadLetter,
+        public_reason: str | None = None,
+        answers: Sequence[Answer] = (),
     ) -> CommandResult:
         """Store a failed command's dead letter, and send `CommandFailed`.
 
@@ -145,7 +148,9 @@ class Recorder:
             else dead_letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE
         )
         if item.command_id and owns_id:
-            details = Details(error=last_error_of(dead_letter), failed_at=dead_letter.attempts)
+            details = Details(
+                error=last_error_of(dead_letter), failed_at=dead_letter.attempts, answers=answers
+            )
             return self._record_outcome(item, results.FAILED, outcome, details)
         self._reply(item, outcome)
         return results.DEAD
@@ -179,12 +184,12 @@ class Recorder:
 
     def record_publications(
         self, message: ReceivedMessage, publications: Sequence[EncodedPublication]
-    ) -> None:
-        """Store a command's publications. Its inbox entry will keep those for its caller."""
+    ) -> list[Answer]:
+        """Store a command's publications. Return those for its caller, for its inbox entry."""
         caller = message.retry_headers.published_reply_to
         for publication in publications:
             self._batch.publications.add(publication, self._batch.shared_time())
-        self._answers = [
+        return [
             Answer(each.body, each.is_json, each.properties, _has_id_of_call(each, message))
             for each in publications
             if (each.exchange, each.routing_key) == ("", caller)
@@ -282,8 +287,7 @@ class Recorder:
         digest = entry.digest if entry and item.row else item.digest
         subject = self.subject_of(item)
         if outcome and item.message.is_stored:
-            details = _with_origin_and_failures(details, item)._replace(answers=self._answers)
-            self._answers = ()
+            details = _with_origin_and_failures(details, item)
         if outcome and not _changes_only(subject, outcome, details):
             events = outcome, *details.further_events, *details.private_events
             changed = map(subject_of_event, events)

@@ -232,13 +232,13 @@ class Runner:
             outcome = handled.published.outcome
             further_events = self._recorder.record_events(handled.published)
         follow_ups, publications = handled.consequences
-        if publications:
-            self._recorder.record_publications(message, publications)
         details = NO_DETAILS
         if follow_ups or further_events or handled.private_events:
             subject = subject_of_command(self._component, command)
             ids = store_follow_ups(self._batch, self._component, follow_ups, subject)
             details = Details(further_events, ids, private_events=handled.private_events)
+        if publications and (answers := self._recorder.record_publications(message, publications)):
+            details = details._replace(answers=answers)
         if self._observer:
             self._observer.applied(handled.events)
         return outcome, details

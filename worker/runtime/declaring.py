@@ -14,6 +14,7 @@ from worker.runtime.logs.logger import log
 
 INTERVAL_SECONDS = 10.0
 TIMEOUT_SECONDS = 60.0
+MAX_RUNS_FOR_ONE_NEED = 3  # A function that cannot be repeated would fail for ever.
 _PROGRAM = "from worker.cli.resources import start_project_and_exit; start_project_and_exit()"
 _FOLDER = working_folder()  # The project's code may call `os.chdir` later.
 
@@ -42,11 +43,13 @@ class Declarer:
             self._is_due.set()
 
     def _run(self) -> None:
+        failure_count = 0
         while self._is_due.wait():
             self._is_resting = True
             self._is_due.clear()
             next_at = monotonic() + INTERVAL_SECONDS
-            if not _run_on_start():
+            failure_count = 0 if _run_on_start() else failure_count + 1
+            if failure_count % MAX_RUNS_FOR_ONE_NEED:
                 self._is_due.set()
             sleep(max(0.0, next_at - monotonic()))
             self._is_resting = False
@@ -64,6 +67,6 @@ def _run_on_start() -> bool:
             check=True,
         )
     except (OSError, subprocess.SubprocessError) as error:
-        log.error("ON_START has failed, and will run again", error=type(error).__name__)
+        log.error("ON_START has failed", error=type(error).__name__)
         return False
     return True

@@ -18,7 +18,7 @@ from schemas.fields.parts import declared_json_names
 from schemas.raw_message import RawMessage
 from worker.amqp.bindings import has_wildcard
 from worker.amqp.foreign_events import as_foreign_event
-from worker.amqp.verbatim import encode_envelope, keep_delivery
+from worker.amqp.verbatim import keep_delivery, properties_of
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.definition.subscription import Subscription
@@ -54,7 +54,7 @@ class ForeignEventSource:
         completed = _complete_envelope(given, subscription, message_id)
         message = _build_message(_encode_body(content), completed, subscription.queue)
         if subscription.queue in self._callback_queues:
-            message = keep_delivery(message, encode_envelope(completed), is_redelivered=False)
+            message = keep_delivery(message, properties_of(completed), is_redelivered=False)
         if not subscription.queue:
             self._check_matches(subscription, message.type, completed.routing_key)
         self._last_message = message

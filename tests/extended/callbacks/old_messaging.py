@@ -152,6 +152,24 @@ def amqp_transaction_on_an_own_channel(ch, method, properties, body):
     ch.basic_ack(method.delivery_tag)
 
 
+publish_order = partial(own_channel.basic_publish, EXCHANGE, "order.created")
+
+
+@consumes(engine)
+def method_bound_at_the_import(ch, method, properties, body):
+    save_order(body)
+    publish_order(body)
+    ch.basic_ack(method.delivery_tag)
+
+
+@consumes(engine)
+def thread_safe_connection(ch, method, properties, body):
+    save_order(body)
+    with pika.Connection(BROKER) as connection:
+        connection.channel().basic_publish(EXCHANGE, "order.created", body)
+    ch.basic_ack(method.delivery_tag)
+
+
 # Replies
 
 

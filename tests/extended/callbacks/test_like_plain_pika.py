@@ -149,6 +149,7 @@ SAME = {
     "ack_threadsafe": ORDERS,
     "work_in_a_thread": ORDERS,
     "module_level_channel": ORDERS,
+    "thread_safe_connection": ORDERS,
     "module_level_channel_that_declares": ORDERS,
     "connection_for_each_message": ORDERS,
     "channel_of_the_consumers_connection": ORDERS,
@@ -195,6 +196,7 @@ REFUSED = {
     ),
     "call_on_the_consumers_channel": Refusal("of your own", ("call_before_the_commit",)),
     "amqp_transaction_on_an_own_channel": Refusal("`tx_rollback`", (), WITH_A_DUPLICATE),
+    "method_bound_at_the_import": Refusal("`channel.basic_publish", ("thread_safe_connection",)),
     "amqp_transaction": Refusal("Remove the call", ("partial_function",)),
     "retry_at_the_end_of_the_queue": Refusal(
         "Count the rounds",
@@ -225,6 +227,7 @@ FAILING = (
     "django_manual_transaction",
     "django_reconnect_if_unusable",
     "module_level_channel",
+    "thread_safe_connection",
     "connection_for_each_message",
 )
 REMEDIES = [(name, mended) for name, refusal in REFUSED.items() for mended in refusal.mended]
@@ -291,8 +294,9 @@ def test_a_callback_leaves_the_same_rows_and_messages(comparison, name):
 
 
 def test_what_a_hook_publishes_comes_after_the_rest(comparison):
-    heard = comparison.run(LATE_HOOK).effects["subscriber"]
-    hook_first = comparison.under_pika[LATE_HOOK].effects["subscriber"]
+    (receiver,) = comparison.under_pika[LATE_HOOK].effects.keys() - NO_EFFECTS.keys()
+    heard = comparison.run(LATE_HOOK).effects[receiver]
+    hook_first = comparison.under_pika[LATE_HOOK].effects[receiver]
 
     assert len(heard) == 2
     assert heard == hook_first[::-1]

@@ -186,7 +186,8 @@ def check_version_triggers(component: Component, database: Database) -> FindingI
             "version-trigger-missing",
             f"No trigger runs before updates of {', '.join(tables)}. If another program changes a"
             " row without raising its version, subscribers and expected-version miss that change.",
-            "Create or enable the trigger that docs/how-to/adopt.md shows. You can do without it"
+            "Create or enable the trigger that docs/how-to/callback-to-handler.md shows."
+            " You can do without it"
             " if every writer raises the version itself.",
         )
 

@@ -5,7 +5,9 @@ from decimal import Decimal
 
 import pytest
 from pika import BasicProperties
+from sqlalchemy import event
 
+from tests.support.callbacks import Account
 from tests.support.databases import on_both
 from tests.support.old_callbacks import QUEUE, decoded
 from worker import NO_ID
@@ -93,6 +95,15 @@ def test_only_the_same_message_is_a_repeat(consume, second, is_repeat):
     assert len(calls) == (1 if is_repeat else 2)
 
 
+@pytest.mark.parametrize("headers", [{"x-death": [DEATH]}, {"x-delay": -200}])
+def test_a_delayed_message_may_come_alike_in_each_round(consume, headers):
+    calls = []
+    consumer = consume(recording(calls), auto_ack=True)
+    consumer.send(message_id="1", headers=headers)
+    consumer.run(message_id="1", headers=headers)
+    assert len(calls) == 2
+
+
 @pytest.mark.parametrize(
     ("id_of", "message_id", "call_count"),
     [(None, None, 2), (NO_ID, "1", 2), (lambda raw: raw.body, None, 1)],
@@ -161,3 +172,20 @@ def test_a_repeated_call_gets_its_answer_again(consume, credit, is_acknowledged)
         ("", "first", b"\xff", "a"),
         ("", "second", b"\xff", "b"),
     ]
+
+
+@on_both
+def test_the_answer_of_a_hook_is_kept_too(consume, sessions):
+    def callback(channel, method, properties, body):
+        def answer(_):
+            channel.basic_publish("", properties.reply_to, b"late")
+
+        channel.basic_publish("", properties.reply_to, b"early")
+        with sessions.begin() as session:
+            session.get(Account, 1).balance += 1
+            event.listen(session, "after_commit", answer)
+
+    consumer = consume(callback, auto_ack=True)
+    consumer.send(message_id="1", reply_to="caller")
+    consumer.run(message_id="1", reply_to="caller")
+    assert (consumer.balance(), consumer.bodies()) == (11, [b"early", b"late"] * 2)

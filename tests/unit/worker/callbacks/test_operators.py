@@ -17,7 +17,7 @@ from worker.operations.doctor.publications import check_publications
 from worker.operations.replaying import replay_dead_letter
 
 UNKNOWN_ACCOUNT = b'{"account": 3, "cents": 5, "name": "M\\u00fcller"}'
-FOR_OTHERS = {"schema-version": "v2", "x-delay": 3_600_000}
+FOR_OTHERS = {"schema-version": "v2", "deliver-at": "2100-01-01T00:00:00Z"}
 
 
 @pytest.fixture
@@ -96,11 +96,12 @@ def test_a_waiting_message_is_listed_cancelled_and_replayed(consumer):
 @on_both
 def test_forget_finds_a_person_in_dead_letters_and_kept_answers(consumer):
     consumer.send(gzip.compress(UNKNOWN_ACCOUNT), content_encoding="gzip")
+    consumer.send(b'{"account": 3}', headers={"retry-for": "M\u00fcller"})
     for name in ("M\u00fcller", "Meier"):
         call = json.dumps({"account": 1, "cents": 1, "name": name}).encode()
         consumer.run(call, message_id=name[-3:], reply_to="caller")
     consumer.database.write(outbox_publications.delete())
-    assert as_json("forget", "M\u00fcller", "--yes")["rows"] == {"dead_letters": 1, "inbox": 1}
+    assert as_json("forget", "M\u00fcller", "--yes")["rows"] == {"dead_letters": 2, "inbox": 1}
     assert as_json("forget", "M\u00fcller", "--yes")["rows"] == {}
     consumer.run(call, message_id="ier", reply_to="caller")
     assert list(map(gzip.decompress, consumer.bodies())) == [b'{"thanks": "Meier"}']
