@@ -95,7 +95,7 @@ inbox = _table_with_component_primary_key(
     sa.Column("status", sa.Text, nullable=False),
     #: The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
-    #: The outcome as JSON, with the further events, the last error and the command's origin.
+    #: The outcome as JSON, with the further events, the answers, the last error and the origin.
     # Its keys are in inbox/encoding.py.
     sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
     #: When the status was written. Retention counts from here.
@@ -199,11 +199,11 @@ outbox_publications = sa.Table(
     metadata,
     sa.Column("id", SerialKey, sa.Identity(), primary_key=True),
     sa.Column("component", sa.Text, nullable=False),
-    #: Where it goes.
+    #: Where it goes. The exchange `amq.default` stands for the work queues of a callback.
     sa.Column("exchange", exact_text_type(), nullable=False),
     sa.Column("routing_key", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("mandatory", sa.Boolean, nullable=False),
-    #: The AMQP message.
+    #: The AMQP message. The properties of a callback are sent as their key `encoded` has them.
     sa.Column("properties", OrjsonColumnType, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     #: Whether the project gave the body as a dictionary or a list. Tests get it back in that form.
