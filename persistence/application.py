@@ -2,7 +2,9 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from importlib import import_module
 from threading import get_ident
+from time import monotonic, sleep
 from typing import Any
 
 from sqlalchemy import URL, Connection, Engine, MetaData, QueuePool, event
@@ -11,6 +13,7 @@ from sqlalchemy.orm import Session, scoped_session, sessionmaker
 from persistence.columns import metadata
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database, is_own_engine
+from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.own_schema import foreign_metadata
 from persistence.held.django import DjangoHold, is_django_connection
 from persistence.held.engines import EngineHold, PlainHold, engine_of, is_held
@@ -28,8 +31,10 @@ __all__ = [
     "is_django_connection",
     "noticing_other_commits",
     "register_service_metadata",
-    "url_of_django_connection",
+    "url_of_django_database",
 ]
+
+_BRIEF_USE_SECONDS = 2.0  # of a connection, by another thread
 
 
 def register_service_metadata(given: MetaData | None) -> MetaData:
@@ -58,20 +63,29 @@ def create_hold(source: Any, database: Database, watch: Watch, terms: Terms) -> 
     return EngineHold(database, watch, terms, source)
 
 
-def url_of_django_connection(connection: Any) -> URL:
+def url_of_django_database() -> URL:
+    """Return the URL of Django's default database. Raises `UnsuitableDatabase`."""
+    connection = import_module("django.db").connection
+    if connection.vendor != "postgresql":
+        raise UnsuitableDatabase("Django's database must be PostgreSQL to run `world` there.")
     names = connection.settings_dict
-    user, password, host, port = (
-        names[each] or None for each in ("USER", "PASSWORD", "HOST", "PORT")
-    )
-    return URL.create(connection.vendor, user, password, host, port, str(names["NAME"]))
+    # In the query, the host may also be the folder of a socket.
+    query = {name.lower(): str(names[name]) for name in ("HOST", "PORT") if names[name]}
+    user, password = names["USER"] or None, names["PASSWORD"] or None
+    return URL.create("postgresql", user, password, database=names["NAME"], query=query)
 
 
 def has_kept_connection(source: object) -> bool:
-    """Tell whether a connection of a service's `database` is in use, so that it cannot be held."""
+    """Tell whether a connection of a service's `database` stays in use: it cannot be held."""
     if not isinstance(source, Engine | sessionmaker | scoped_session):
         return False
     pool = engine_of(source).pool
-    return isinstance(pool, QueuePool) and pool.checkedout() > 0
+    gives_up_at = monotonic() + _BRIEF_USE_SECONDS
+    while isinstance(pool, QueuePool) and pool.checkedout():
+        if monotonic() > gives_up_at:
+            return True
+        sleep(0.01)
+    return False
 
 
 @contextmanager

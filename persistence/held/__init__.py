@@ -8,7 +8,7 @@ code's commits are savepoints. Begin with `hold.py`.
 | `hold.py`               | the steps of one command                                        |
 | `engines.py`            | how an engine of SQLAlchemy is led to the held connection       |
 | `django.py`             | how Django's connection is                                      |
-| `hook_values.py`        | what its `on_commit` hooks see                                  |
+| `hook_values.py`        | whether its `on_commit` hooks would see later values            |
 | `second_connections.py` | which use of other connections is refused                       |
 | `sessions.py`           | the ORM's sessions                                              |
 | `postponed_hooks.py`    | their `after_commit` hooks                                      |

@@ -9,11 +9,17 @@ from typing import Any, NoReturn
 from persistence.engine.attendant import Watch
 from persistence.engine.commit_guard import replacing_attributes
 from persistence.engine.database import Database
-from persistence.engine.errors import UnsuitableDatabase
+from persistence.engine.errors import NotReproducible, UnsuitableDatabase
 from persistence.held.examination import Terms
 from persistence.held.hold import Hold
-from persistence.held.hook_values import PostponedHook
+from persistence.held.hook_values import HookValues
 from persistence.held.stand_ins import AutocommitStandIn
+
+_LATE_HOOK_MESSAGE = (
+    "After a commit, the code changes `{}`, which a hook of `on_commit` can see. But that hook is"
+    " called only when the code has returned. Give it plain values, as in"
+    " `partial(announce, order.id, order.status)`, or put all these writes into one `atomic`."
+)
 
 
 def is_django_connection(source: object) -> bool:
@@ -33,7 +39,7 @@ class DjangoHold(Hold):
         self.django_alias = source.alias
         self._driver: Any = None
         self._is_close_due = False
-        self._postponed: list[PostponedHook] = []
+        self._hook_values: list[HookValues] = []
 
     @property
     def session(self) -> NoReturn:
@@ -65,9 +71,9 @@ class DjangoHold(Hold):
 
     def end_code(self) -> None:
         super().end_code()
-        for hook in self._postponed:
-            hook.note_end_of_code()
-        self.hooks += self._postponed
+        for values in self._hook_values:
+            if name := values.find_change():
+                self.connection.end_with(NotReproducible(_LATE_HOOK_MESSAGE.format(name)))
 
     def take_connection(self) -> Any:
         wrapper = self._wrapper
@@ -110,7 +116,8 @@ class DjangoHold(Hold):
         type(self._wrapper).on_commit(self._wrapper, partial(self._postpone, func))
 
     def _postpone(self, function: Callable[[], object]) -> None:
-        self._postponed.append(PostponedHook(function))
+        self.hooks.append(function)
+        self._hook_values.append(HookValues(function))
 
     def _leave_blocks(self) -> None:
         """Have Django connect anew, if the code has not ended its transaction."""

@@ -1,4 +1,4 @@
-"""Shows a postponed `on_commit` hook its variables and models as they were at its commit.
+"""Tells whether a postponed `on_commit` hook would see other values than at its commit.
 
 Django calls a hook at once. So `lambda: announce(order.status)` may rely on that, although the
 code goes on to change the order, or to take the next one in a loop.
@@ -8,89 +8,57 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
-from importlib import import_module
-from types import CellType, FunctionType, MethodType
-from typing import Any, NamedTuple
+from types import FunctionType, MethodType
+from typing import Any
 
-_MISSING = object()
 _MAX_DEPTH = 3  # of functions that refer to functions
 
-
-class _Value(NamedTuple):
-    """A variable of a closure, or an attribute of a model's instance."""
-
-    owner: CellType | dict[str, Any]
-    name: str
-    value: object
-
-    def read(self) -> _Value:
-        if isinstance(self.owner, dict):
-            return self._replace(value=self.owner.get(self.name, _MISSING))
-        try:
-            return self._replace(value=self.owner.cell_contents)
-        except ValueError:  # The variable is not assigned.
-            return self._replace(value=_MISSING)
-
-    def write(self) -> None:
-        if self.value is _MISSING:
-            return
-        if isinstance(self.owner, dict):
-            self.owner[self.name] = self.value
-        else:
-            self.owner.cell_contents = self.value
+_FindChange = Callable[[], str | None]  # returns the name of a value that has changed
 
 
-class PostponedHook:
-    """A hook that has become due. Changes by other hooks stay visible to it."""
+class HookValues:
+    """The variables of a hook that has become due, and the fields of its models' instances."""
 
-    def __init__(self, function: Callable[[], object]) -> None:
-        self._function = function
-        self._values = list(_find_values(function, _MAX_DEPTH))
-        self._later_values: list[_Value] = []
+    def __init__(self, hook: Callable[[], object]) -> None:
+        self._checks = list(_watch(hook, _MAX_DEPTH))
 
-    def note_end_of_code(self) -> None:
-        """Keep only the values that the code has replaced since."""
-        self._values = [each for each in self._values if each.read().value is not each.value]
-
-    def __call__(self) -> None:
-        if not self._values:
-            self._function()
-            return
-        self._later_values = [each.read() for each in self._values]
-        pre_save = import_module("django.db.models.signals").pre_save
-        pre_save.connect(self._restore_instance)
-        try:
-            for value in self._values:
-                value.write()
-            self._function()
-        finally:
-            pre_save.disconnect(self._restore_instance)
-            for value in self._later_values:
-                value.write()
-
-    def _restore_instance(self, instance: object, **_: object) -> None:
-        """Keep a hook that saves an instance from overwriting what the code has saved later."""
-        for earlier, later in zip(self._values, self._later_values, strict=True):
-            if earlier.owner is vars(instance) and earlier.read().value is earlier.value:
-                later.write()
+    def find_change(self) -> str | None:
+        return next(filter(None, (check() for check in self._checks)), None)
 
 
-def _find_values(thing: object, depth: int) -> Iterator[_Value]:
+def _watch(thing: object, depth: int) -> Iterator[_FindChange]:
     models = sys.modules.get("django.db.models")
     if models and issubclass(type(thing), models.Model):  # `isinstance` would load a lazy object.
-        yield from (_Value(vars(thing), name, value) for name, value in vars(thing).items())
-    if not depth:
-        return
+        yield partial(_find_changed_field, thing, dict(vars(thing)))
     parts: list[object] = []
     if type(thing) is partial:
         parts = [thing.func, *thing.args, *thing.keywords.values()]
     elif type(thing) is MethodType:
         parts = [thing.__self__]
     elif type(thing) is FunctionType:
-        parts = [*(thing.__defaults__ or ())]
-        for cell in thing.__closure__ or ():
-            with suppress(ValueError):  # The variable is not assigned.
-                parts.append(cell.cell_contents)
-                yield _Value(cell, "", parts[-1])
-    for part in parts:
-        yield from _find_values(part, depth - 1)
+        variables = _variables_of(thing)
+        parts = [*(thing.__defaults__ or ()), *variables.values()]
+        yield partial(_find_assigned_variable, thing, variables)
+    for part in parts if depth else ():
+        yield from _watch(part, depth - 1)
+
+
+def _variables_of(function: FunctionType) -> dict[str, object]:
+    variables = {}
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
+        with suppress(ValueError):  # It is not assigned.
+            variables[name] = cell.cell_contents
+    return variables
+
+
+def _find_assigned_variable(function: FunctionType, earlier: dict[str, object]) -> str | None:
+    now = _variables_of(function)
+    return next((name for name, value in earlier.items() if now.get(name) is not value), None)
+
+
+def _find_changed_field(instance: Any, earlier: dict[str, object]) -> str | None:
+    names = [field.attname for field in instance._meta.concrete_fields if field.attname in earlier]
+    now = vars(instance)
+    replaced = (name for name in names if now.get(name) is not earlier[name])
+    changed = (name for name in replaced if now.get(name) != earlier[name])
+    return next((f"{type(instance).__name__}.{name}" for name in changed), None)

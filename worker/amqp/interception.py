@@ -36,6 +36,10 @@ class Interceptor(Protocol):
     """Decides about what a command's code sends. What it does not take goes its usual way."""
 
     @property
+    def is_committed(self) -> bool:
+        """Whether the real commit is over, so that nothing can be refused any more."""
+
+    @property
     def refuses_calls(self) -> bool:
         """Whether nothing may go to another system now."""
 
@@ -171,7 +175,8 @@ def _publish_by_pika(
         _publish_at_once(interceptor, go_on)
     elif connection.is_open:
         # Its messages may be all that has kept it alive. Its loss harms no publication.
-        with suppress(AMQPError):
+        # pika does not dispatch twice, so no consumer of that connection runs inside this call.
+        with suppress(AMQPError), connection._acquire_event_dispatch():
             connection.process_data_events(0)
 
 
@@ -188,7 +193,9 @@ def _publish_by_thread_safe_channel(
 ) -> None:
     host = VirtualHost.of(channel._channel.connection)
     message = build_message(exchange, routing_key, body, properties)
-    if not interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
+    if on_publish and interceptor.is_committed:
+        go_on()
+    elif not interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
         _publish_at_once(interceptor, go_on)
     elif on_publish:
         interceptor.refuse("The outbox confirms no publication. Leave out `on_publish`.")
@@ -207,7 +214,9 @@ def _publish_past_wrappers(
     """Refuse what belongs into the outbox: the caller may go on to wait for a confirm."""
     message = build_message(exchange, routing_key, body, properties)
     host = VirtualHost.of(channel.connection)
-    if interceptor.take_from_pika(message, host, mandatory=bool(mandatory)):
+    if not interceptor.is_committed and interceptor.take_from_pika(
+        message, host, mandatory=bool(mandatory)
+    ):
         interceptor.refuse(
             "The callback publishes by an asynchronous channel, or by a method that was bound"
             " before the first message, as by `partial`. Write `channel.basic_publish(...)`, with"

@@ -4,6 +4,7 @@ import socket
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from threading import Lock, Thread
 from time import monotonic, sleep
 from typing import Any
@@ -70,7 +71,10 @@ class CallAttendant(Surroundings):
 
     def has_our_address(self, host: VirtualHost) -> bool:
         nodes = map(ParsedAmqpUrl, split_amqp_urls(self._settings.amqp_url))
-        return any(each.port == host.port and _are_one_host(each.host, host.host) for each in nodes)
+        names = [each.host for each in nodes if each.port == host.port]
+        if host.host.lower() in names:
+            return True
+        return any(_addresses_of(name) & _addresses_of(host.host) for name in names)
 
     @contextmanager
     def attending(self, watch: Watch) -> Iterator[None]:
@@ -128,12 +132,6 @@ class CallAttendant(Surroundings):
         return self._declarer.call_on_temporary_channel(method, **arguments)
 
 
-def _are_one_host(first: str, second: str) -> bool:
-    return first == second.lower() or not _addresses_of(first).isdisjoint(_addresses_of(second))
-
-
-def _addresses_of(host: str) -> set[object]:
-    try:
-        return {address[0] for *_, address in socket.getaddrinfo(host, None)}
-    except socket.gaierror:  # Another node of `AMQP_URL` may be gone.
-        return set()
+@lru_cache
+def _addresses_of(host: str) -> frozenset[object]:
+    return frozenset(address[0] for *_, address in socket.getaddrinfo(host, None))

@@ -57,6 +57,7 @@ class Surroundings:
         return True
 
     def has_our_address(self, host: VirtualHost) -> bool:
+        """Tell whether `AMQP_URL` names a host. Raises `OSError` if a name cannot be resolved."""
         return True
 
     def declare(self, method: str, arguments: dict[str, Any]) -> object:
@@ -72,12 +73,13 @@ class EarlyCallGuard:
         self._hold = hold
 
     @property
-    def is_early(self) -> bool:
-        return self._hold.transactions.has_committed_write and not self._hold.connection.is_closed
+    def is_committed(self) -> bool:
+        return self._hold.connection.is_committed
 
     @property
     def refuses_calls(self) -> bool:
-        return self.is_early and not self._allows_early_calls
+        is_early = self._hold.transactions.has_committed_write and not self.is_committed
+        return is_early and not self._allows_early_calls
 
     def refuse_call(self, target: str) -> None:
         self.refuse(
@@ -191,7 +193,7 @@ class Call(EarlyCallGuard):
         return True
 
     def note_amqp_rollback(self) -> None:
-        if self._publications:
+        if self._publications and not self.is_committed:
             self.refuse(_ROLLBACK_MESSAGE)
 
     def take_from_pika(self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool) -> bool:
@@ -205,9 +207,12 @@ class Call(EarlyCallGuard):
     def _take(self, message: AmqpMessage, host: VirtualHost, *, mandatory: bool) -> bool:
         if not self._surroundings.has_our_names(host):
             return False
-        has_our_address = self._surroundings.has_our_address(host)
+        try:
+            has_our_address = self._surroundings.has_our_address(host)
+        except OSError as error:  # The next attempt may find the name.
+            self._hold.connection.end_with(error)
         is_relayed = has_our_address and message.exchange in self._exchanges
-        if self._hold.connection.is_committed and not is_relayed:  # Now it is safe to send it.
+        if self.is_committed and not is_relayed:  # Now it is safe to send it.
             return False
         if not has_our_address:
             self.refuse(
@@ -221,7 +226,7 @@ class Call(EarlyCallGuard):
     def publish(self, message: AmqpMessage, *, mandatory: bool) -> None:
         exchange = checked_name(message.exchange, "The exchange of a publication")
         routing_key = checked_name(message.routing_key, "The routing key of a publication")
-        if not self._hold.connection.is_committed:  # A hook's message is stored all the same.
+        if not self.is_committed:  # A hook's message is stored all the same.
             self._check_destination(message)
         assert self._item.command is not None
         is_answer = routing_key == self._reply_to

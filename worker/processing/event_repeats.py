@@ -125,7 +125,8 @@ def delete_letters_of_repeats(batch: Batch, commands: MessageBatch) -> None:
     for item in commands:
         if item.event and item.command_id and not item.has_random_id:
             events[item.command_id] = item.event
-            if item.event.stand_in_id:
+            # The id of a callback's message depends on more than that one does.
+            if item.event.stand_in_id and not item.message.callback_command:
                 events[item.event.stand_in_id] = item.event
     if not events:
         return

@@ -19,7 +19,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.application import is_django_connection, url_of_django_connection
+from persistence.application import url_of_django_database
 from persistence.engine.database import Database
 from persistence.schema.application_database import open_application_database
 from persistence.schema.migrating import migrate
@@ -67,25 +67,14 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     parametrized = [name for name in ("backend", "wire") if name in names and _is_ours(test, name)]
     needs_runs = "_worker_run" in names and "backend" not in parametrized
     runs: Sequence[object] = _BACKENDS
-    has_url = "_worker_no_database_url" not in names
-    if "world_database_url" in names and (has_url or _find_django_connection(names)):
+    has_url = "_worker_no_database_url" not in names or "world_in_django_db" in names
+    if "world_database_url" in names and has_url:
         runs = [pytest.param("_worker_application_database", id="postgresql")]
         for name in parametrized:
             if name not in _marked_parameters(test):
                 test.add_marker(pytest.mark.parametrize(name, runs, indirect=True))
     if needs_runs:
         metafunc.parametrize("_worker_run", runs, indirect=True)
-
-
-def _find_django_connection(fixture_names: Sequence[str]) -> object:
-    """Return the `database` of a service on Django, if the test has Django's test database."""
-    if "transactional_db" not in fixture_names:
-        return None
-    try:
-        services = import_definition().services
-    except Exception:  # A fixture may prepare the project. Otherwise `world` raises this later.
-        return None
-    return next((each.database for each in services if is_django_connection(each.database)), None)
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -172,10 +161,15 @@ def world_database_url(_worker_no_database_url: None) -> object:
     """Override it with the URL of the application's test database, to run `world` only there.
 
     `wire` then runs only there, too. The fixture may have any scope, and returns a string or an
-    `sqlalchemy.URL`. If an application service or a `Callback` has Django's `connection`, a test
-    needs only pytest-django's `transactional_db` instead.
+    `sqlalchemy.URL`.
     """
     return None
+
+
+@pytest.fixture
+def world_in_django_db(transactional_db: None) -> object:
+    """Ask for it beside `world`, to run that only in the test database of pytest-django."""
+    return url_of_django_database()
 
 
 @pytest.fixture
@@ -183,9 +177,8 @@ def _worker_application_database(
     request: pytest.FixtureRequest, world_database_url: object
 ) -> Iterator[Database]:
     """The database of `world_database_url`, in which the component's tables are empty."""
-    if world_database_url is None and (connection := _find_django_connection(request.fixturenames)):
-        request.getfixturevalue("transactional_db")
-        world_database_url = url_of_django_connection(connection)
+    if "world_in_django_db" in request.fixturenames:
+        world_database_url = request.getfixturevalue("world_in_django_db")
     schema = read_settings().database_schema
     mappings = import_definition().mappings
     with (

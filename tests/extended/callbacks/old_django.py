@@ -182,6 +182,20 @@ def django_on_commit_that_saves(ch, method, properties, body):
     ch.basic_ack(method.delivery_tag)
 
 
+consumes(connection, "django_on_commit_in_one_atomic")(
+    transaction.atomic(django_on_commit_that_saves)
+)
+
+
+@consumes(connection)
+def django_on_commit_with_plain_values(ch, method, properties, body):
+    for step in ("reserved", "paid"):
+        with transaction.atomic():
+            note = Note.objects.create(text=step)
+            transaction.on_commit(partial(announce, ch, "order.changed", step=note.text))
+    ch.basic_ack(method.delivery_tag)
+
+
 @consumes(connection)
 def django_iterator_and_cursor(ch, method, properties, body):
     Order.objects.bulk_create([Order(**json.loads(body))], ignore_conflicts=True)

@@ -137,3 +137,11 @@ def test_the_doctor_and_the_catalogue_know_its_queues(consumer):
     succeeding("set-aside", "amq.default", "--yes")
     replay(consumer)
     assert [route for *route, _, _ in consumer.published()][1] == ["amq.default", "receipts"]
+
+
+def test_another_message_with_its_id_leaves_the_letter_of_an_unread_one(consume):
+    small = consume(lambda *_: None, auto_ack=True, changes={"max_foreign_message_bytes": 5})
+    small.run(b"123456", message_id="1", app_id="first")
+    consumer = consume(lambda *_: None, auto_ack=True)
+    assert consumer.run(b"123456", message_id="1", app_id="second") == ["applied"]
+    assert [letter["kind"] for letter in consumer.letters()] == ["too-large"]
