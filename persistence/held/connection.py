@@ -299,7 +299,7 @@ class HeldConnection:
 
     def distrust_all(self) -> None:
         """Have each connection examined before its next use, so that no command pays for it."""
-        examination.knowledge_of(self.database).facts_by_driver.clear()
+        examination.distrust_connections(self.database)
 
     def explain(self, error: Exception) -> Exception:
         """Return what an exception of the command means. That may be the exception itself.

@@ -158,6 +158,11 @@ def require_same_kind(database: Database, dialect_name: str) -> None:
         )
 
 
+def distrust_connections(database: Database) -> None:
+    """Have each connection of an application examined before its next use."""
+    knowledge_of(database).facts_by_driver.clear()
+
+
 def examine_sqlite(database: Database, driver: Any) -> Facts:
     """Check a connection of sqlite3. Raises `UnsuitableDatabase`, or an error of the driver."""
     knowledge = knowledge_of(database)

@@ -12,6 +12,7 @@ from random import uniform
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
+from persistence.held.examination import distrust_connections
 from persistence.operations.identity import require_known_name
 from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
@@ -176,6 +177,8 @@ class Consumer:
             # Messages that came without the lock would go back, nearer to their delivery limit.
             self._lock.request_check()
             self._lock.ensure_held()
+        # The database may have restarted meanwhile, and a dead connection would repeat a call.
+        distrust_connections(self._component.database)
 
     def _take_lock(self, broker: Broker) -> bool:
         """Try to take the active consumer's lock, and then check that incoming rows can be taken.

@@ -137,13 +137,14 @@ def test_a_kill_or_a_restart_repeats_one_call_at_most(node, total, is_complete, 
             node.save_queue_names()
         processes = Processes(bank)
         faults = [
-            ("a kill at random", processes.kill_at_random),
             ("the broker", partial(processes.restart_broker, node=node)),
             ("the database", partial(processes.restart_database, cluster=cluster)),
+            # The standby that takes over has a dead connection in the application's pool.
+            ("a kill in the transaction", processes.kill_in_transaction),
         ]
         if is_complete:
             faults += [
-                ("a kill in the transaction", processes.kill_in_transaction),
+                ("a kill at random", processes.kill_at_random),
                 ("a kill at random", processes.kill_at_random),
                 ("a kill after the verdict", processes.kill_after_verdict),
                 ("a lock", partial(processes.lock_row, seconds=80)),
