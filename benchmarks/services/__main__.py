@@ -52,6 +52,7 @@ _WALLET = {
 CALLBACK = System(name="Callback", programs=(CONSUMER,), environment=_WALLET)
 CALLBACK_WITH_RELAY = replace(CALLBACK, name="Callback and relay", programs=(CONSUMER, RELAY))
 _WALLETS = (CALLBACK, replace(_hand_written("plain pika", "old_wallet"), environment=_WALLET))
+_SUM_BALANCES = "SELECT sum(balance) FROM wallets"
 _CREATE_WALLETS = """
     CREATE TABLE wallets (id integer PRIMARY KEY, balance bigint NOT NULL);
     INSERT INTO wallets SELECT generate_series(0, 999), 0
@@ -107,8 +108,8 @@ def measure_wallet(system: System, running: Servers, start: Barrier, *, has_ids:
             properties = pika.BasicProperties(message_id=message_id, delivery_mode=2)
             channel.basic_publish("", queue, body, properties)
         connection.close()
-        cost = _empty_queue(here, start, "SELECT sum(balance) FROM wallets")
-        if here.database.rows("SELECT DISTINCT balance FROM wallets") != [(2,)]:
+        cost = _empty_queue(here, start, _SUM_BALANCES)
+        if here.database.rows(_SUM_BALANCES) != [(len(FEW_COMMANDS),)]:
             raise NotDone("the balances are not those of the bookings")
     return cost
 
