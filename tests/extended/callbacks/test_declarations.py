@@ -101,8 +101,8 @@ def test_a_deleted_queue_comes_back_also_if_on_start_fails_at_first(bank):
     _, consumer = start(bank)
     bank.traces.close_gate("declaring")
     bank.system.delete_queue(bank.bookings)
-    consumer.wait_for_log("ON_START has failed, and will run again")
-    assert "ON_START has raised" in consumer.log()
+    consumer.wait_for_log("ON_START has failed")
+    assert "a function of ON_START has raised" in consumer.log()
     assert "RuntimeError" in consumer.log()
     assert not bank.system.queue_exists(bank.bookings)
 
