@@ -16,7 +16,7 @@ from persistence.held.hook_values import HookValues
 from persistence.held.stand_ins import AutocommitStandIn
 
 _LATE_HOOK_MESSAGE = (
-    "After a commit, the code changes `{}`, which a hook of `on_commit` can see. But that hook is"
+    "After a commit, the code changes {}, which a hook of `on_commit` can see. But that hook is"
     " called only when the code has returned. Give it plain values, as in"
     " `partial(announce, order.id, order.status)`, or put all these writes into one `atomic`."
 )

@@ -4,7 +4,6 @@ import socket
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from functools import lru_cache
 from threading import Lock, Thread
 from time import monotonic, sleep
 from typing import Any
@@ -60,6 +59,7 @@ class CallAttendant(Surroundings):
         self._thread: Thread | None = None
         self._call: _RunningCall | None = None
         self._host: VirtualHost | None = None
+        self._aliases: set[VirtualHost] = set()
         self._declarer: Broker | None = None
 
     def note_connection(self, broker: Broker) -> None:
@@ -74,7 +74,9 @@ class CallAttendant(Surroundings):
         names = [each.host for each in nodes if each.port == host.port]
         if host.host.lower() in names:
             return True
-        return any(_addresses_of(name) & _addresses_of(host.host) for name in names)
+        if host not in self._aliases and _is_alias(host.host, names):
+            self._aliases.add(host)
+        return host in self._aliases
 
     @contextmanager
     def attending(self, watch: Watch) -> Iterator[None]:
@@ -132,6 +134,19 @@ class CallAttendant(Surroundings):
         return self._declarer.call_on_temporary_channel(method, **arguments)
 
 
-@lru_cache
-def _addresses_of(host: str) -> frozenset[object]:
-    return frozenset(address[0] for *_, address in socket.getaddrinfo(host, None))
+def _is_alias(host: str, names: list[str]) -> bool:
+    """Tell whether a host has the address of one of the names. Raises `OSError` if that is open."""
+    failure = None
+    for name in names:
+        try:
+            if _addresses_of(name) & _addresses_of(host):
+                return True
+        except OSError as error:  # One node of a cluster may be gone.
+            failure = error
+    if failure:
+        raise failure
+    return False
+
+
+def _addresses_of(host: str) -> set[object]:
+    return {address[0] for *_, address in socket.getaddrinfo(host, None)}

@@ -85,9 +85,8 @@ class EarlyCallGuard:
         self.refuse(
             f"After a commit, the code calls {target}. But that commit becomes real only when the"
             " code returns. Move the call to Django's `on_commit` or to SQLAlchemy's"
-            " `after_commit`, or in a handler to a task."
-            " If the other system never reads these rows, and a repeated call does"
-            " no harm, pass `early_calls=True`."
+            " `after_commit`, or in a handler to a task. If the other system never reads these"
+            " rows, and a repeated call does no harm, pass `early_calls=True`."
         )
 
     def refuse(self, reason: str) -> NoReturn:
@@ -210,6 +209,8 @@ class Call(EarlyCallGuard):
         try:
             has_our_address = self._surroundings.has_our_address(host)
         except OSError as error:  # The next attempt may find the name.
+            if self.is_committed:
+                return False
             self._hold.connection.end_with(error)
         is_relayed = has_our_address and message.exchange in self._exchanges
         if self.is_committed and not is_relayed:  # Now it is safe to send it.

@@ -197,6 +197,25 @@ def django_on_commit_with_plain_values(ch, method, properties, body):
 
 
 @consumes(connection)
+def django_on_commit_that_reads_the_id(ch, method, properties, body):
+    order = Order.objects.create(**json.loads(body))
+    transaction.on_commit(lambda: announce(ch, "order.created", id=order.pk, ref=order.ref))
+    order.status = "paid"
+    order.save()
+    ch.basic_ack(method.delivery_tag)
+
+
+@consumes(connection)
+def django_on_commit_with_a_reused_dict(ch, method, properties, body):
+    payload = {}
+    for step in ("reserved", "paid"):
+        payload["step"] = step
+        Note.objects.create(text=step)
+        transaction.on_commit(lambda: announce(ch, "order.changed", **payload))
+    ch.basic_ack(method.delivery_tag)
+
+
+@consumes(connection)
 def django_iterator_and_cursor(ch, method, properties, body):
     Order.objects.bulk_create([Order(**json.loads(body))], ignore_conflicts=True)
     for order in Order.objects.order_by("id").iterator(chunk_size=1):

@@ -1,5 +1,6 @@
 """A callback's own connection, when its publications go to the outbox instead."""
 
+import socket
 from contextlib import closing
 from functools import partial
 from uuid import uuid4
@@ -52,3 +53,18 @@ def test_it_is_kept_alive_and_delivers_nothing_inside_a_call(consume, amqp_url):
 def test_only_an_address_of_the_setting_is_that_of_our_broker(host, port, is_ours):
     attendant = CallAttendant(settings(amqp_url="amqp://127.0.0.1"), None, None, None, None)
     assert attendant.has_our_address(VirtualHost("rabbit@broker", "/", host, port)) == is_ours
+
+
+def test_a_node_whose_name_is_gone_hides_no_other(monkeypatch):
+    def resolve(name, port):
+        if name == "gone":
+            raise socket.gaierror("no such name")
+        return [(("127.0.0.1" if name in ("second", "alias") else "127.0.0.2", 0),)]
+
+    monkeypatch.setattr(socket, "getaddrinfo", resolve)
+    attendant = CallAttendant(
+        settings(amqp_url="amqp://gone,amqp://second"), None, None, None, None
+    )
+    assert attendant.has_our_address(VirtualHost("rabbit@broker", "/", "alias", 5672))
+    with pytest.raises(socket.gaierror):
+        attendant.has_our_address(VirtualHost("rabbit@broker", "/", "other", 5672))
