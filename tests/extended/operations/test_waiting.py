@@ -386,6 +386,7 @@ def test_a_consumer_that_has_it_first_wins(postgresql):
         wait_for(lambda: postgresql.read(text(waits))[0][0], "the person to wait")
         write(batch)
 
+    wait_for(scenario.due, "its due time")  # A new session may set the clock back a little.
     with patch.object(Batch, "write", while_a_person_cancels):
         assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
     person.join()
