@@ -10,6 +10,7 @@ from sqlalchemy import Connection
 
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
+from worker.amqp.pika_patches import keeps_floats
 
 DIRECT_REPLY_TO = "amq.rabbitmq.reply-to"
 REPLY_QUEUE = "the caller's queue"
@@ -173,7 +174,8 @@ class Surroundings:
 
     def _empty(self, name: str) -> None:
         for _ in range(100):
-            method, properties, body = self._channel.basic_get(self.name(name), auto_ack=True)
+            with keeps_floats.set(True):  # An earlier test may have patched this process's pika.
+                method, properties, body = self._channel.basic_get(self.name(name), auto_ack=True)
             if method is None:
                 return
             self._hear(name, method, properties, body)
@@ -182,6 +184,7 @@ class Surroundings:
         # A message without a delivery mode may become persistent.
         properties.delivery_mode = properties.delivery_mode or 2
         given = {name: value for name, value in vars(properties).items() if value is not None}
+        given.pop("wire_bytes", None)  # The patch adds it.
         message = method.exchange, method.routing_key, body, given
         if "replies" in receiver:  # Only the replies to one call have an order.
             receiver += f" to {properties.correlation_id}"
