@@ -8,16 +8,23 @@ import dis
 import sys
 from collections.abc import Callable, Iterator, Set
 from contextlib import suppress
-from copy import copy
 from functools import lru_cache, partial
-from itertools import pairwise
+from itertools import chain
 from types import CodeType, FunctionType, MethodType
-from typing import Any
+from typing import Any, NamedTuple
 
 _MAX_DEPTH = 3  # of functions that refer to functions
 _COLLECTING_METHODS = frozenset({"add", "append", "extend"})
 
 _FindChange = Callable[[], str | None]  # returns the name of a value that has changed
+_Use = list[tuple[str, object]]  # an instruction that uses a variable, and those that follow
+
+
+class _Reads(NamedTuple):
+    """All attributes, or all keys, that a hook reads of a value. None if it has any other use."""
+
+    attributes: Set[object] | None = None
+    keys: Set[object] | None = None
 
 
 class HookValues:
@@ -41,43 +48,72 @@ def _watch_parts(function: object, depth: int) -> Iterator[_FindChange]:
         variables = _variables_of(function)
         yield partial(_find_assigned_variable, function, variables)
         for name, value in variables.items():
-            yield from _watch(value, _attributes_read(function.__code__, name), depth)
+            yield from _watch(value, f"`{name}`", _reads_of(function.__code__, name), depth)
     for value in arguments:
-        yield from _watch(value, None, depth)
+        yield from _watch(value, f"a {type(value).__name__}", _Reads(), depth)
 
 
-def _watch(value: Any, attributes: Set[str] | None, depth: int) -> Iterator[_FindChange]:
-    """Watch a value. `attributes` are all that the hook reads of it, if that is known."""
+def _watch(value: Any, label: str, reads: _Reads, depth: int) -> Iterator[_FindChange]:
     models = sys.modules.get("django.db.models")
     if models and issubclass(type(value), models.Model):  # `isinstance` would load a lazy object.
         names = {field.attname for field in value._meta.concrete_fields}
-        if attributes is not None and attributes <= names | {"pk"}:
-            names &= {value._meta.pk.attname, *attributes}
+        if reads.attributes is not None and reads.attributes <= names | {"pk"}:
+            key_fields = getattr(value._meta, "pk_fields", [value._meta.pk])  # from Django 5.2 on
+            names &= reads.attributes | {field.attname for field in key_fields}
         fields = {name: each for name, each in vars(value).items() if name in names}
         yield partial(_find_changed_field, value, fields)
     elif type(value) in (dict, list, set):
-        if attributes is None or not attributes <= _COLLECTING_METHODS:
-            earlier = copy(value)
-            yield lambda: None if value == earlier else f"a {type(value).__name__}"
+        if reads.attributes is None or not reads.attributes <= _COLLECTING_METHODS:
+            earlier = _items_of(value, reads.keys)
+            yield lambda: None if _are_same(_items_of(value, reads.keys), earlier) else label
     elif depth:
         yield from _watch_parts(value, depth - 1)
 
 
 @lru_cache(1000)
-def _attributes_read(code: CodeType, variable: str) -> frozenset[str] | None:
-    """Return the attributes of a variable that a function reads. None if it has any other use."""
-    attributes = set()
-    for instruction, following in pairwise(dis.get_instructions(code)):
-        is_of_variable = instruction.opcode in (*dis.hasfree, *dis.haslocal)
-        names = (
-            instruction.argval if isinstance(instruction.argval, tuple) else [instruction.argval]
-        )
-        if not (is_of_variable and variable in names):
-            continue
-        if (instruction.opname, following.opname) != ("LOAD_DEREF", "LOAD_ATTR"):
-            return None
-        attributes.add(following.argval)
-    return frozenset(attributes)
+def _reads_of(code: CodeType, variable: str) -> _Reads:
+    instructions = list(dis.get_instructions(code))
+    uses = [
+        [_describe(each) for each in instructions[index : index + 4]]
+        for index, instruction in enumerate(instructions)
+        if _is_use_of(instruction, variable)
+    ]
+    attributes = frozenset(map(_attribute_read_by, uses))
+    keys = frozenset(map(_key_read_by, uses))
+    return _Reads(None if None in attributes else attributes, None if None in keys else keys)
+
+
+def _is_use_of(instruction: dis.Instruction, variable: str) -> bool:
+    names = instruction.argval if isinstance(instruction.argval, tuple) else [instruction.argval]
+    return instruction.opcode in (*dis.hasfree, *dis.haslocal) and variable in names
+
+
+def _describe(instruction: dis.Instruction) -> tuple[str, object]:
+    is_operator = instruction.opname == "BINARY_OP"  # Its number differs by version.
+    return instruction.opname, instruction.argrepr if is_operator else instruction.argval
+
+
+def _attribute_read_by(use: _Use) -> object:
+    match use:
+        case [("LOAD_DEREF", _), ("LOAD_ATTR", name), *_]:
+            return name
+    return None
+
+
+def _key_read_by(use: _Use) -> object:
+    match use:
+        case [("LOAD_DEREF", _), ("LOAD_CONST", key), ("BINARY_OP", "[]"), *_]:
+            return key
+        case [("LOAD_DEREF", _), ("LOAD_ATTR", "get"), ("LOAD_CONST", key), ("CALL", 1)]:
+            return key
+    return None
+
+
+def _items_of(collection: Any, keys: Set[object] | None) -> list[object]:
+    if type(collection) is not dict:
+        return list(collection)
+    pairs = (pair for pair in collection.items() if keys is None or pair[0] in keys)
+    return list(chain.from_iterable(pairs))
 
 
 def _variables_of(function: FunctionType) -> dict[str, object]:
@@ -95,9 +131,15 @@ def _find_assigned_variable(function: FunctionType, earlier: dict[str, object]) 
     )
 
 
+def _are_same(first: list[object], second: list[object]) -> bool:
+    return len(first) == len(second) and all(map(_is_same, first, second, strict=True))
+
+
 def _is_same(first: object, second: object) -> bool:
-    # Two instances of a model are equal if they only have one primary key.
-    return first is second or (type(first) in (bytes, int, str) and first == second)
+    # `==` also holds for 1 and True, and for two instances of a model with one primary key.
+    if type(first) is type(second) and type(first) in (bytes, int, str):
+        return first == second
+    return first is second
 
 
 def _find_changed_field(instance: object, earlier: dict[str, object]) -> str | None:

@@ -190,7 +190,7 @@ REFUSED = {
     "django_signal_with_two_saves": Refusal("changes `AnnouncedOrder.status`", ()),
     "django_on_commit_that_saves": Refusal("one `atomic`", ("django_on_commit_in_one_atomic",)),
     "django_on_commit_in_a_loop": Refusal("plain values", ("django_on_commit_with_plain_values",)),
-    "django_on_commit_with_a_reused_dict": Refusal("changes a dict", ()),
+    "django_on_commit_with_a_reused_dict": Refusal("changes `payload`", ()),
     "django_ack_on_commit": Refusal("auto_ack", ("django_ack_on_commit_with_auto_ack",)),
     "django_call_after_save": Refusal("`on_commit`", ("django_call_on_commit",)),
     "call_after_the_commit": Refusal(
