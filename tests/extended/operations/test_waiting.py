@@ -1,6 +1,7 @@
 """Commands that wait are listed, moved to another time, and cancelled."""
 
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from threading import Thread
@@ -383,7 +384,9 @@ def test_a_consumer_that_has_it_first_wins(postgresql):
             "SELECT count(*) FROM pg_stat_activity"
             " WHERE wait_event_type = 'Lock' AND datname = current_database()"
         )
-        wait_for(lambda: postgresql.read(text(waits))[0][0], "the person to wait")
+        # A query in this thread would have the batch rolled back and repeated, without its lock.
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(wait_for, lambda: postgresql.read(text(waits))[0][0], "a wait").result()
         write(batch)
 
     wait_for(scenario.due, "its due time")  # A new session may set the clock back a little.
