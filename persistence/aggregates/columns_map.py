@@ -2,9 +2,11 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from contextvars import Context, copy_context
 from datetime import datetime
 from decimal import Decimal
 from functools import cache
+from itertools import groupby
 from typing import Any
 
 import sqlalchemy as sa
@@ -20,7 +22,7 @@ from persistence.aggregates.identity_map import (
     TrackedAggregate,
     aggregate_id_column,
 )
-from persistence.aggregates.row_changes import RowChange, attribute_names
+from persistence.aggregates.row_changes import RowChange, attribute_names, set_by_sqlalchemy
 from persistence.aggregates.stored_forms import fields_in_zone_of_session, stored_forms
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
@@ -29,17 +31,16 @@ from persistence.aggregates.unknown_parts import (
     value_object_fields,
 )
 from persistence.columns import ExactDecimal
-from persistence.columns.copies import copy_value_object, unshared
+from persistence.columns.copies import IMMUTABLE_TYPES, copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk, casts
 from persistence.engine.errors import SavepointsRequired
 from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
-from persistence.engine.statements import Operation
+from persistence.engine.statements import Operation, is_expression
 from persistence.engine.value_checks import check_rows_before_storing
 
 # Each set of columns needs its own statement, and a bulk one takes long to build.
 _MAX_BULK_UPDATES = 16
-_NO_COLUMNS = frozenset[str]()
 
 
 class _Fields:
@@ -59,9 +60,17 @@ class _Fields:
             if isinstance(column.type, ExactDecimal)
         }
         self.converted = converted_fields(mapper)
+        # A table with defaults gets the same writes as from the ORM.
+        self.has_defaults = not is_mapped_to_plain_columns_only(dto_class)
+        self.required = [name for name, column in columns.items() if not column.nullable]
+        unmapped = [each for each in self.table.c if each.key not in self.column_keys.values()]
+        self.set_on_update = set_by_sqlalchemy(mapper, self.table)
+        self.is_filled = any(each.default or each.onupdate for each in unmapped)
+        self.calls_on_insert = any(_is_function(each.default) for each in unmapped)
+        self.calls_on_update = any(_is_function(each.onupdate) for each in unmapped)
         # These are written only if they have changed. A converted text may not come back the same.
         compared = columns if is_foreign else self.converted
-        self.compared = compared.keys() - {"id", "version"}
+        self.compared = compared.keys() - ({"id"} if self.has_defaults else {"id", "version"})
         self.stored_forms = stored_forms(dto_class, dialect_name)
         self.zoned = fields_in_zone_of_session(dto_class, dialect_name)
         self.opaque = columns.keys() - {"id", "version", *self.stored_forms}
@@ -83,6 +92,7 @@ class ColumnsMap(IdentityMap[D]):
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
         self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
         self._loaded_values: dict[AggregateId, dict[str, Any]] = {}
+        self._variables_at_creation: dict[AggregateId, Context] = {}  # which defaults may read
 
     def keep_command(self) -> None:
         for entry in self.touched:
@@ -91,16 +101,35 @@ class ColumnsMap(IdentityMap[D]):
             if entry.is_saved:
                 self._unshare_values(entry.dto)
                 entry.is_kept = True
+                if self._fields.calls_on_insert and entry.is_new_in_command:
+                    self._variables_at_creation[entry.key] = copy_context()
             elif vars(entry.dto)["id"] == entry.key:
                 self._set_values(entry.dto, entry.old_values)
             else:  # The object may have been saved as another aggregate.
                 entry.dto = self._with_values(entry.dto, entry.old_values)
 
+    def has_value_for_orm(self) -> bool:
+        """Tell whether the command has saved SQL, or has left a mapped column to its default."""
+        fields = self._fields
+        for entry in self.touched if fields.has_defaults else ():
+            if not entry.is_saved:
+                continue
+            values = vars(entry.latest_dto)
+            if not values.keys() >= fields.column_keys.keys():
+                return True
+            if entry.is_new_in_command and any(values[name] is None for name in fields.required):
+                return True
+            old = entry.old_values
+            for name in fields.column_keys:
+                if values[name] is not old.get(name) and is_expression(values[name]):
+                    return True
+        return False
+
     def changes(self, entry: TrackedAggregate[D]) -> list[RowChange]:
         old = entry.old_values
         new = vars(entry.latest_dto)
         if entry.removed is None and old:
-            named = _NO_COLUMNS if self._is_foreign else None
+            named = self._fields.set_on_update if self._is_foreign else None
             return [
                 RowChange(self._table, Operation.UPDATE, self._fields.by_column, old, new, named)
             ]
@@ -126,6 +155,8 @@ class ColumnsMap(IdentityMap[D]):
                 return True
         if not entry.is_saved:
             return False
+        if self._fields.set_on_update:  # Each command needs an update of its own.
+            return True
         for name in self._fields.zoned:
             if _is_naive(new.get(name)):
                 return True
@@ -238,7 +269,7 @@ class ColumnsMap(IdentityMap[D]):
         self.write_new(of_command=True)
 
     def take_small_write(self) -> bulk.TableRows | None:
-        is_small = len(self._tracked) < bulk.MIN_ROWS_FOR_COPY
+        is_small = len(self._tracked) < bulk.MIN_ROWS_FOR_COPY and not self._fields.is_filled
         if not (is_small and self._transaction.database.can_combine_writes(self._table)):
             return None
         changed = [entry for entry in self._tracked.values() if entry.is_changed]
@@ -249,7 +280,7 @@ class ColumnsMap(IdentityMap[D]):
         key: tuple[str, ...]
         if new_count == 0 and not any(entry.is_recreated for entry in changed):
             updates = self._updates_by_columns(changed)
-            if len(updates) > 1:
+            if len(updates) != 1:
                 return None
             (values,) = updates
             key = (self._column_keys["id"],)
@@ -266,13 +297,28 @@ class ColumnsMap(IdentityMap[D]):
         self._mark_written(changed)
         return bulk.TableRows(self._table, checked, key)
 
+    def _insert_early(self, entries: Sequence[TrackedAggregate[D]]) -> None:
+        """Keep the running command's context variables from the defaults of earlier ones."""
+        if not self._variables_at_creation:
+            self._write_tracked_aggregates(entries)
+            return
+        current = copy_context()
+
+        def variables_of(entry: TrackedAggregate[D]) -> Context:
+            return self._variables_at_creation.get(entry.key, current)
+
+        for variables, group in groupby(entries, variables_of):
+            variables.run(self._write_tracked_aggregates, list(group))
+
     def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         if new := [
             self._column_values(entry.latest_dto) for entry in changed if entry.stored is None
         ]:
             bulk.insert_rows(self._transaction, self._table, new)
         updates = self._updates_by_columns(changed)
-        update = bulk.update_rows if len(updates) <= _MAX_BULK_UPDATES else bulk.update_rows_singly
+        # SQLAlchemy would call the function of an `onupdate` once for a whole statement.
+        is_bulk = len(updates) <= _MAX_BULK_UPDATES and not self._fields.calls_on_update
+        update = bulk.update_rows if is_bulk else bulk.update_rows_singly
         for entries in updates:
             update(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
@@ -291,7 +337,8 @@ class ColumnsMap(IdentityMap[D]):
                 values = self._values_to_update(entry)
                 for key in self._unchanged_columns(entry) if self._loaded_values else ():
                     values.pop(key, None)
-                updates[tuple(values)].append(values)
+                if len(values) > 1:  # It has more than the id.
+                    updates[tuple(values)].append(values)
         return list(updates.values())
 
     def _column_values(self, dto: D | None) -> dict[str, Any]:
@@ -307,16 +354,20 @@ class ColumnsMap(IdentityMap[D]):
         if loaded is None:
             return []
         attributes = vars(entry.dto)
+        is_same = _is_same_for_orm if self._fields.has_defaults else is_same_value
         return [
             self._column_keys[name]
             for name in self._fields.compared
-            if is_same_value(loaded[name], attributes.get(name))
+            if is_same(loaded[name], attributes.get(name))
         ]
 
     def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+        for entry in entries if self._fields.compared else ():
+            if self._fields.has_defaults and entry.stored is None and entry.dto is not None:
+                self._loaded_values[entry.key] = self._copy_values(entry.dto)
+            else:
+                self._loaded_values.pop(entry.key, None)
         super()._mark_written(entries)
-        for entry in entries if self._loaded_values else ():
-            self._loaded_values.pop(entry.key, None)
 
     def _values_to_update(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
         """Return an aggregate's UPDATE values, keeping stored data that its DTO cannot hold."""
@@ -332,6 +383,19 @@ class ColumnsMap(IdentityMap[D]):
             if values[self._column_keys[name]] == number:
                 del values[self._column_keys[name]]  # The column's type would refuse to write it.
         return values
+
+
+def _is_function(default: Any) -> bool:
+    return default is not None and default.is_callable
+
+
+def _is_same_for_orm(old: Any, new: Any) -> bool:
+    """Tell whether the ORM leaves a column out, as it does if `Decimal(5)` is replaced by 5."""
+    if old is new:
+        return True
+    if isinstance(old, IMMUTABLE_TYPES) and isinstance(new, IMMUTABLE_TYPES):
+        return old == new
+    return is_same_value(old, new)
 
 
 def _is_naive(value: object) -> bool:
@@ -350,6 +414,16 @@ def _is_identical(old: Any, new: Any) -> bool:
 def is_mapped_to_plain_columns_only(dto_class: type[Any]) -> bool:
     """Tell whether the class is mapped to plain columns of one table, and to nothing else."""
     mapper: Mapper[Any] = sa.inspect(dto_class)
+    if not has_only_columns(mapper):
+        return False
+    # The ORM also fills the columns that are not mapped, if SQLAlchemy computes their values.
+    if any(each.default or each.onupdate for each in mapper.local_table.columns):
+        return False
+    return all(is_plain_column(each.columns[0]) for each in mapper.column_attrs)
+
+
+def has_only_columns(mapper: Mapper[Any]) -> bool:
+    """Tell whether a class is mapped to one table, with one column for each attribute."""
     if not isinstance(mapper.local_table, sa.Table):
         return False
     has_subclasses = list(mapper.self_and_descendants) != [mapper]
@@ -359,15 +433,10 @@ def is_mapped_to_plain_columns_only(dto_class: type[Any]) -> bool:
     columns = [column for attribute in mapper.column_attrs for column in attribute.columns]
     has_one_column_per_attribute = len(mapper.attrs) == len(mapper.column_attrs) == len(columns)
     has_deferred_columns = any(attribute.deferred for attribute in mapper.column_attrs)
-    if not has_one_column_per_attribute or has_deferred_columns:
-        return False
-    # The ORM also fills the columns that are not mapped, if SQLAlchemy computes their values.
-    if any(each.default or each.onupdate for each in mapper.local_table.columns):
-        return False
-    return all(_is_plain_column(column) for column in columns)
+    return has_one_column_per_attribute and not has_deferred_columns
 
 
-def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
+def is_plain_column(column: sa.ColumnElement[Any]) -> bool:
     """Tell whether this is a table's column that gets its values only from the DTO."""
     if not isinstance(column, sa.Column):
         return False

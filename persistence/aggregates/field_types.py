@@ -71,6 +71,14 @@ def _resolve_once(cls: type, name: str) -> Any:
     return get_args(hint)[0] if get_origin(hint) in (Mapped, Final) else hint
 
 
+def may_be_none(cls: type, name: str) -> bool:
+    """Tell whether a field's annotation or default allows None, or it may stay unassigned."""
+    field = getattr(cls, "__dataclass_fields__", {}).get(name)
+    if field is None or field.default is None or not field.init:
+        return True
+    return _accepts(declared_type(cls, name), NoneType)
+
+
 def class_to_convert(column_type: TypeEngine[Any], hint: Any) -> type | None:
     """Return the class of a column's values, if we convert them to the type of its field."""
     declared = parse_annotation(hint).type

@@ -49,6 +49,15 @@ def find_mapper_hook(mapper: Mapper[Any]) -> str | None:
     return at_write or _find_hook(mapper.class_manager.dispatch, _INSTANCE_EVENTS)
 
 
+def has_attribute_hook(mapper: Mapper[Any]) -> bool:
+    """Tell whether a mapped column has a hook, as a validator or a mutable type gives it."""
+    for attribute in mapper.class_manager.values():
+        dispatch = attribute.dispatch
+        if dispatch.set or dispatch.remove or dispatch.modified or dispatch.init_scalar:
+            return True
+    return False
+
+
 def find_building_hooks(mapper: Mapper[Any]) -> list[Any]:
     """Return a project's hooks, validators and `reconstructor`, which run as an object is made."""
     dispatch = mapper.class_manager.dispatch

@@ -371,11 +371,14 @@ class IdentityMap(ABC, Generic[D]):
         if not new:
             return False
         versions_at_removal = {entry: entry.version_at_removal for entry in new}
-        self._write_tracked_aggregates([self._split_off_insert(entry) for entry in new])
+        self._insert_early([self._split_off_insert(entry) for entry in new])
         self._written_early |= versions_at_removal
         self._active_maps[self] = None
         self._created = [entry for entry in unwritten if entry not in new]
         return any(entry.is_new_in_command for entry in new)
+
+    def _insert_early(self, entries: Sequence[TrackedAggregate[D]]) -> None:
+        self._write_tracked_aggregates(entries)
 
     def _split_off_insert(self, entry: TrackedAggregate[D]) -> TrackedAggregate[D]:
         """Return the entry to insert. If an earlier command has created it, this one updates it."""

@@ -38,6 +38,7 @@ class SessionUse:
         statements: Its statements, as far as they are understood.
         rows: Its rows of `UnitOfWork.insert`, written or not.
         added: The new ORM objects that it has added.
+        updates_and_deletes: The SQL of those statements, which the ORM may apply to objects too.
         writes: Whether it has changed rows, in any of these ways.
         has_savepoint: It has used a savepoint.
         has_failed: One of its statements has raised.
@@ -48,6 +49,7 @@ class SessionUse:
     statements: set[Statement] = field(default_factory=set)
     rows: list[NewRow] = field(default_factory=list)
     added: list[InstanceState[Any]] = field(default_factory=list)
+    updates_and_deletes: list[str] = field(default_factory=list)
     writes: OwnWrites = field(default_factory=OwnWrites)
     has_savepoint: bool = False
     has_failed: bool = False
@@ -115,6 +117,7 @@ class UnitOfWorkSession(Session):
     expire = _discarding(Session.expire)
     expire_all = _discarding(Session.expire_all)
     expunge_all = _discarding(Session.expunge_all)
+    refresh = _discarding(Session.refresh)
 
     @property
     def may_have_changed(self) -> bool:
@@ -345,6 +348,8 @@ class UnitOfWorkSession(Session):
             self.guard.check_sql(sql)
             self.delayed.before_write()
             self._has_run_write = True
+            if context.isupdate or context.isdelete:
+                self.use.updates_and_deletes.append(context.compiled.string)
             if not self._flushing:  # A flush also writes aggregates.
                 execute = partial(self._run_text, sql, execute, context.cursor)
         else:

@@ -75,7 +75,8 @@ def changes_of_object(state: InstanceState[Any], operation: Operation) -> Iterat
     for name in mutable_columns(state):
         del old[name]  # The value may have been changed in place.
     for table, keys in attribute_names(state.mapper).items():
-        yield RowChange(table, operation, keys, old, state.dict, _set_by_orm(state.mapper, table))
+        named = set_by_sqlalchemy(state.mapper, table)
+        yield RowChange(table, operation, keys, old, state.dict, named)
 
 
 def changes_of_relationships(state: InstanceState[Any]) -> Iterator[RowChange]:
@@ -126,7 +127,8 @@ def attribute_names(mapper: Mapper[Any]) -> dict[sa.Table, dict[str, str]]:
 
 
 @cache
-def _set_by_orm(mapper: Mapper[Any], table: sa.Table) -> frozenset[str]:
+def set_by_sqlalchemy(mapper: Mapper[Any], table: sa.Table) -> frozenset[str]:
+    """Return the columns that SQLAlchemy adds to each update, in lower case."""
     columns = [each for each in table.columns if each.onupdate or each is mapper.version_id_col]
     return frozenset(column.name.lower() for column in columns)
 

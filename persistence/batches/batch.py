@@ -228,6 +228,7 @@ class Batch(AbstractContextManager["Batch"]):
         if self._has_used_earlier_segment:  # The project has caught the error.
             self._refuse_earlier_segment()
         self.segment.refuse_changes_of_earlier_objects()
+        self.segment.bypass.note_class_hooks()
         self._is_written = True
         small_write = self.segment.take_small_write()
         self.segment.write()

@@ -15,6 +15,7 @@ from domain.context import CommandContext
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
 from persistence.aggregates import hooks
+from persistence.aggregates.bypass import Bypass
 from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
 from persistence.aggregates.converted_fields import enable_conversions
 from persistence.aggregates.field_types import check_field_types
@@ -68,6 +69,7 @@ class Segment:
         previous: The segment before it in the batch, if any.
 
     Attributes:
+        bypass: The classes with defaults for which the batch does without the ORM.
         command_count: How many commands have begun in it.
         needed_savepoints: Whether a command's savepoint has done what memory could not have.
         saved_events: The events of the current command.
@@ -90,6 +92,7 @@ class Segment:
         # The first segment meets all classes. Later ones write in the same order.
         self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
+        self.bypass: Bypass = previous.bypass if previous else Bypass()
         self._held_locks: HeldLocks = previous._held_locks if previous else set()
         self._earlier_objects: list[InstanceState[Any]] = (
             previous._earlier_objects if previous else []
@@ -172,7 +175,9 @@ class Segment:
         if removable:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
         arguments = (dto_class, name, removed_versions, self.saved_events, self._active_maps)
-        if is_mapped_to_plain_columns_only(dto_class):
+        if self.savepoints is Savepoints.FULL:  # No slower way is left to repeat the command.
+            self.bypass.forbid()
+        if is_mapped_to_plain_columns_only(dto_class) or self.bypass.admits(dto_class):
             return ColumnsMap(self._transaction, *arguments, self._is_schema_newer)
         self._orm_classes |= dto_class_and_child_classes(dto_class)
         return ObjectsMap(self.session, *arguments, self._is_schema_newer)
@@ -231,6 +236,8 @@ class Segment:
         self._runs_project = False
         self._has_unshareable_factory |= have_read_time
         session = self._session
+        if session:
+            self.bypass.note_use(session.use)
         used_maps = [each for each in self._active_maps if each.touched]
         if session is None and not used_maps:
             return
@@ -306,6 +313,13 @@ class Segment:
         if self._session:
             self._session.guard.raise_if_refused()
 
+    def _leave_command(self) -> None:
+        """Note that the project's code has ended, before the batch uses the session itself."""
+        self._runs_project = False
+        self.bypass.note_command(self._active_maps)
+        if self._session:
+            self.bypass.note_use(self._session.use)
+
     def _examine_command(self) -> None:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
         if self._proof is None:
@@ -318,6 +332,7 @@ class Segment:
 
     def _keep_command(self) -> None:
         """Keep the changes of a command that has succeeded, so that no later one can alter them."""
+        self.bypass.require_unnoticed()
         self._examine_command()
         may_be_followed = self._proof is not None and not self._is_unproven
         for identity_map in self._active_maps:
@@ -331,10 +346,10 @@ class Segment:
 
     def _end_command(self) -> None:
         """Keep the changes of a command that has succeeded without a savepoint, or discard them."""
-        self._runs_project = False
         if self._is_discarded:
             self._undo_command_in_memory(_Discarded())
             return
+        self._leave_command()
         # A failed flush has rolled back the transaction, also if the handler has caught its error.
         if self._session and (self._session.delayed.failure or not self._session.is_active):
             raise errors.SavepointsRequired("A write has failed, and the handler has gone on.")
@@ -342,7 +357,7 @@ class Segment:
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
-        self._runs_project = False
+        self._leave_command()
         self._refuse_load_for_earlier_object(error)
         refusal = _refusal_or_raise(error)
         if refusal and self._session:
@@ -390,7 +405,7 @@ class Segment:
         try:
             yield
         finally:
-            self._runs_project = False
+            self._leave_command()
 
     def _write_command(self) -> None:
         self.session.require_active()
@@ -455,6 +470,9 @@ class Segment:
 
     def write(self) -> None:
         """Write the aggregates, and then the project's rows and objects."""
+        if self._session:
+            self.bypass.note_session_hooks(self._session)
+        self.bypass.require_unnoticed()
         if self._session is None:
             self._write_aggregates()
             return

@@ -4,10 +4,19 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field, make_dataclass
 from datetime import datetime
 from decimal import Decimal
+from itertools import count
 
 import sqlalchemy as sa
 from sqlalchemy import JSON, Column, ForeignKey, Integer, MetaData, Table, Text, func, select
-from sqlalchemy.orm import column_property, composite, registry, relationship
+from sqlalchemy.ext.mutable import MutableList
+from sqlalchemy.orm import (
+    column_property,
+    composite,
+    reconstructor,
+    registry,
+    relationship,
+    validates,
+)
 
 import persistence
 from persistence import ExactDecimal, Mapping, Timestamp, ValueObject
@@ -166,6 +175,62 @@ def _with_time_of_update():
     return Mapping(dto, _table("carts", MetaData(), column))
 
 
+def _with_defaults(*more, base=State, tags=JSON):
+    """Map an application's table with each kind of default. Only `level` of those has a field."""
+    table = _table(
+        "carts",
+        MetaData(),
+        Column("level", Integer, nullable=False, default=9, server_default="8"),
+        Column("scalar", Text, default="EUR"),
+        Column("called", Integer, default=_current_clerk),
+        Column("computed", Integer, default=func.abs(-4)),
+        Column("of_server", Integer, server_default="5"),
+        *more,
+        tags=tags,
+    )
+    namespace = {"__module__": __name__}
+    dto = make_dataclass("DTO", [("level", int, 1)], bases=(base,), namespace=namespace)
+    return Mapping(dto, table)
+
+
+def _edit_count():
+    edits = func.coalesce(sa.column("edits", Integer), 0) + 1
+    return Column("edits", Integer, onupdate=edits), Column("edited", Text, onupdate="yes")
+
+
+def _numbered_column():
+    numbers = count()
+    return Column("number", Integer, default=lambda: next(numbers), onupdate=lambda: next(numbers))
+
+
+def _with_mapped(hint, **options):
+    column = Column("filled", Integer, server_default="0", **options)
+    return Mapping(_dto(("filled", hint, 2)), _table("carts", MetaData(), column))
+
+
+class _Validated(State):
+    @validates("total")
+    def _double(self, _, total):
+        return total * 2
+
+
+class _Reconstructed(State):
+    @reconstructor
+    def _raise_level(self):
+        self.level += 1
+
+
+def _with_hook(event, hook):
+    mapping = _with_defaults()
+    sa.event.listen(mapping.dto, event, hook)
+    return mapping
+
+
+def raise_level(*arguments):
+    """Serve as a hook of a mapper or of an instance."""
+    next(each for each in arguments if isinstance(each, State)).level += 1
+
+
 def _with_composite():
     table = _own_table("carts", Column("x", Integer), Column("y", Integer))
     point = make_dataclass("Point", ["x", "y"], frozen=True)
@@ -226,8 +291,35 @@ CARTS = {
     "generated": _with_filled_column(sa.Computed("total * 7", persisted=True)),
     "expression": _with_expression(lambda table: table.c.total * 7),
     "subquery": _with_expression(lambda table: LEDGER_SUM.scalar_subquery()),
+    "numbered": _with_defaults(_numbered_column()),
+    "made now": _with_defaults(
+        Column("made", sa.DateTime(timezone=True), default=func.now()), tags=ValueObject(list[str])
+    ),
     "clerk": Mapping(_dto(), _table("carts", MetaData(), _CLERK_COLUMN)),
 }
+WITHOUT_ORM = {
+    "defaults": _with_defaults(),
+    "unmapped onupdate": _with_defaults(*_edit_count()),
+    "mapped default": _with_mapped(int, nullable=False, default=7),
+}
+WITH_ORM = {
+    "mapped onupdate": _with_mapped(int, nullable=False, onupdate=7),
+    "default for a nullable column": _with_mapped(int, default=7),
+    "default for an optional field": _with_mapped(int | None, nullable=False, default=7),
+    "default that queries": _with_defaults(
+        Column("seen", Integer, default=LEDGER_SUM.scalar_subquery())
+    ),
+    "type of the project": Mapping(
+        _dto(("tally", Tally, field(default_factory=lambda: Tally([])))),
+        _table("carts", MetaData(), Column("tally", _TallyColumn), *_edit_count()),
+    ),
+    "validator": _with_defaults(base=_Validated),
+    "reconstructor": _with_defaults(base=_Reconstructed),
+    "mutable type": _with_defaults(tags=MutableList.as_mutable(JSON())),
+    "hook of a load": _with_hook("load", raise_level),
+    "hook of an update": _with_hook("before_update", raise_level),
+}
+CARTS |= WITHOUT_ORM | WITH_ORM
 carts = CARTS["plain"].table
 cart_lines = CARTS["lines"].parts[0].table
 CARTS_SUM = select(func.sum(carts.c.total))

@@ -16,6 +16,7 @@ from tests.support.program_model import (
     history,
     ledger,
     points,
+    raise_level,
     receipts,
     trail,
 )
@@ -279,6 +280,46 @@ def postpone(scope):
 @step
 def set_clerk(scope, number):
     CLERK.set(number)
+
+
+@step
+def as_clerk(scope, number, *steps):
+    token = CLERK.set(number)
+    try:
+        scope.run(steps)
+    finally:
+        CLERK.reset(token)
+
+
+@step
+def hook_carts(scope, event):
+    """Add a hook to the class of the carts, until the program ends."""
+    dto_class = scope.runner.cart_entry.mapping.dto
+    if not sa.event.contains(dto_class, event, raise_level):
+        sa.event.listen(dto_class, event, raise_level)
+        scope.runner.at_end.callback(sa.event.remove, dto_class, event, raise_level)
+
+
+@step
+def hook_session(scope):
+    """Add a hook to this session alone, which changes the carts that it writes."""
+
+    @sa.event.listens_for(scope.unit.session, "before_flush")
+    def set_level(session, *_):
+        for each in (*session.new, *session.dirty):
+            if hasattr(each, "level"):
+                each.level = each.total
+
+
+@step
+def refresh(scope):
+    if scope.dto.version:
+        scope.unit.session.refresh(scope.dto)
+
+
+@step
+def update_by_class(scope, **values):
+    scope.unit.session.execute(sa.update(type(scope.dto)).values(values))
 
 
 # SQL

@@ -6,13 +6,14 @@ Each program begins with the carts 1 and 2, the kiosk 1, and the receipts 1 and 
 import json
 from collections import defaultdict
 from collections.abc import Sequence
-from contextlib import closing
+from contextlib import ExitStack, closing
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass, field, make_dataclass, replace
 from datetime import datetime
 from functools import cache, cached_property
 from types import ModuleType
 from typing import Any
+from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
@@ -22,6 +23,7 @@ from structlog.testing import capture_logs
 
 from domain import AggregateRoot, Command, CommandHandler, handles
 from persistence import UnitOfWork
+from persistence.aggregates.bypass import Bypass, marks
 from persistence.engine.database import Database
 from persistence.schema.without_migrations import turn_off_fsync
 from persistence.tables import dead_letters, inbox, outbox, removed, retries
@@ -397,6 +399,7 @@ class Runner:
 
     Attributes:
         kept: What steps keep beyond their command, as a project would in a module.
+        at_end: What steps want to have undone after their program.
     """
 
     def __init__(self, database):
@@ -406,6 +409,7 @@ class Runner:
             turn_off_fsync(self.database)
         self.schema = ProgramSchema(database.url)
         self._engines = []
+        self.at_end = ExitStack()
 
     @cached_property
     def other_engine(self):
@@ -423,11 +427,18 @@ class Runner:
 
     def in_batches(self, program):
         """Run a program whose schema was created."""
-        return copy_context().run(self._run, program, self._apply)
+        with self.at_end:
+            return copy_context().run(self._run, program, self._apply)
 
     def one_by_one(self, program):
         """Run a program whose schema was created, with a batch for each command."""
-        return copy_context().run(self._run, program, self._apply_each)
+        with self.at_end:
+            return copy_context().run(self._run, program, self._apply_each)
+
+    def by_orm(self, program):
+        """Do the same, and let the ORM load and write each table that has a default."""
+        with patch.object(Bypass, "admits", return_value=False):
+            return self.one_by_one(program)
 
     def close(self):
         for engine in self._engines:
@@ -445,6 +456,7 @@ class Runner:
         )
         self._component.database = self.database
         self.cart_entry = _build_entry("cart", program.mapping)
+        marks(CARTS[program.mapping].dto).clear()  # as in a new process
         _RUNNER.set(self)
         self.program = program
         self.plans = [*program.earlier, *program.batch, *program.later]

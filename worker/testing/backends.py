@@ -134,6 +134,7 @@ class Backend:
         """Provide a repository, and commit its changes unless the block raises."""
         self.prepare([kind])
         with Batch(self.database, TEST_COMPONENT_NAME) as batch:
+            batch.segment.bypass.forbid()  # The block cannot be repeated.
             repository = kind.repository(UnitOfWork(batch))
             with batch.segment.command():
                 yield repository

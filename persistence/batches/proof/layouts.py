@@ -7,7 +7,6 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from persistence.aggregates.identity_map import aggregate_id_column
 from persistence.aggregates.row_changes import leads_to_children, owned_mappers
 from persistence.engine.statements import has_column_that_may_query, may_query
@@ -34,12 +33,12 @@ class Layout(NamedTuple):
 
     Attributes:
         tables: The tables of its own rows.
-        orm_mappers: The mappers by which the ORM loads and writes it, if the ORM does.
+        mappers: Those of its own objects.
         expression: A part of the mapping that runs SQL or reads rows of others, if there is one.
     """
 
     tables: list[AggregateTable]
-    orm_mappers: list[Mapper[Any]]
+    mappers: list[Mapper[Any]]
     expression: str | None
 
 
@@ -49,7 +48,7 @@ def layout_of(dto_class: Any) -> Layout:
     mappers = owned_mappers(root)
     return Layout(
         list(dict.fromkeys(_tables(root))),
-        [] if is_mapped_to_plain_columns_only(dto_class) else mappers,
+        mappers,
         next(_expressions(mappers), None),
     )
 

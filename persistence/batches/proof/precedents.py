@@ -12,7 +12,6 @@ from persistence.aggregates import hooks
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.batches.proof.footprints import Footprint
-from persistence.batches.proof.layouts import layout_of
 from persistence.engine.statements import Statement, timed_columns
 
 
@@ -35,13 +34,15 @@ class Precedents:
             is_timed = table.timed or table.timed_triggers or timed_columns(row.table)
             if not (table.referrers or is_timed or table.of_other_kind(row.table)):
                 self._tables_of_rows.add(row.table)
+        orm_classes = {each.dto_class for each, _ in command.aggregates if each.uses_orm}
         for table, change in command.changes:
             dto_class = table.aggregates[0].dto_class
-            if not table.only_stores or layout_of(dto_class).orm_mappers:
+            if not table.only_stores or dto_class in orm_classes:
                 continue
             required = table.required & change.keys.keys()
             self._required_fields[dto_class] = [change.keys[column] for column in required]
-            if table.referrers or table.has_harmless_trigger or table.timed:
+            is_timed = table.timed or timed_columns(change.table)
+            if table.referrers or table.has_harmless_trigger or is_timed:
                 self._only_updates.add(dto_class)
 
     def cover_aggregates(self, identity_maps: Iterable[IdentityMap[Any]]) -> bool:

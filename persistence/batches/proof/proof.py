@@ -196,15 +196,16 @@ class Proof:
         # No mapping has an SQL expression or a project's hook, and the session has no hook.
         for identity_map, _ in command.aggregates:
             if identity_map.dto_class not in self._proven_classes:
-                yield from self._check_mapping(identity_map.dto_class)
+                yield from self._check_mapping(identity_map)
         if command.session:
             yield from _check_code_in_session(command, command.session)
 
-    def _check_mapping(self, dto_class: type) -> Iterator[Doubt]:
+    def _check_mapping(self, identity_map: IdentityMap[Any]) -> Iterator[Doubt]:
+        dto_class: type = identity_map.dto_class
         layout = layout_of(dto_class)
         if layout.expression:
             yield doubts.EXPRESSION.about(layout.expression)
-        for mapper in layout.orm_mappers:
+        for mapper in layout.mappers if identity_map.uses_orm else ():
             yield from _check_mapper(mapper)
         for part in layout.tables:
             table = self._footprints.facts_of(part.table)

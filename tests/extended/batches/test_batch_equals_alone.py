@@ -23,6 +23,8 @@ from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
     LEDGER_SUM,
+    WITH_ORM,
+    WITHOUT_ORM,
     HookedReceipt,
     Item,
     Receipt,
@@ -66,6 +68,7 @@ from tests.support.program_steps import (
     add_parcel,
     add_point,
     add_tags,
+    as_clerk,
     ask,
     ask_other_engine,
     ask_sum,
@@ -88,6 +91,8 @@ from tests.support.program_steps import (
     flush_and_expire,
     function,
     history_table,
+    hook_carts,
+    hook_session,
     in_savepoint,
     insert,
     insert_by_statement,
@@ -99,6 +104,7 @@ from tests.support.program_steps import (
     record_handlers_time,
     record_time,
     redefine,
+    refresh,
     reject,
     remove,
     require,
@@ -113,6 +119,7 @@ from tests.support.program_steps import (
     take_tags_of_command,
     trigger,
     unchanged,
+    update_by_class,
 )
 from tests.support.programs import (
     Plan,
@@ -126,7 +133,8 @@ FIRST_DANGEROUS_TYPE = 2
 TYPE_OF_FIRST = 5
 CART_IDS = (1, 1, 1, 2, 3, 3)  # The cart 3 does not exist at first.
 WITH_LINES = ("lines", "foreign lines")
-USUAL_MAPPINGS = ("plain", "plain", "foreign", *WITH_LINES)
+WITH_DEFAULTS = ("defaults", "unmapped onupdate")
+USUAL_MAPPINGS = ("plain", "plain", "foreign", *WITH_DEFAULTS, *WITH_LINES)
 
 
 @dataclass(frozen=True)
@@ -245,6 +253,24 @@ def portable_dangers(new_id, cart_id):
         "refused row": Danger([*receipt, *negative, third]),
         "filled": Danger(
             [show("filled")], mappings=["default", "server default", "onupdate", "generated"]
+        ),
+        "defaults of an application": Danger(
+            [remove(), set_clerk(new_id), as_clerk(new_id, *ENTRY, ask(LEDGER_SUM))],
+            mappings=[*WITHOUT_ORM, "clerk"],
+            beside=[assign(level=2), show("level")],
+        ),
+        "onupdate of an application": Danger([show("total")], mappings=["unmapped onupdate"]),
+        "defaults that need the ORM": Danger([show("filled"), show("level")], mappings=[*WITH_ORM]),
+        "late hook of carts": Danger(
+            [show("level")], mappings=WITH_DEFAULTS, factory=[hook_carts("before_update")]
+        ),
+        "hook of the session for carts": Danger(
+            [show("level")], mappings=WITH_DEFAULTS, factory=[hook_session()]
+        ),
+        "carts in the session": Danger(
+            [flush(), refresh(), update_by_class(seat=2), in_savepoint(tag("c"), reject())],
+            mappings=WITH_DEFAULTS,
+            beside=[ask(CARTS_SUM), show("seat")],
         ),
         "expression": Danger([show("filled")], mappings=["expression", "subquery"]),
         "objects": Danger(
@@ -523,7 +549,10 @@ def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alon
             program = build(Generator(seed, database))
             try:
                 runner.schema.create(program)
-                assert runner.in_batches(program) == runner.one_by_one(program)
+                result = runner.in_batches(program)
+                assert result == runner.one_by_one(program)
+                if program.mapping in (*WITHOUT_ORM, *WITH_ORM, "clerk"):
+                    assert result == runner.by_orm(program)
             except Exception as error:
                 error.add_note(f"BATCH_SEEDS={seed}:{seed + 1}\n{program}")
                 raise
