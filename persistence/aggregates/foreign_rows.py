@@ -1,6 +1,6 @@
 """The care that a row needs if its table is an application's: few columns, and a true version."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any
@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from domain.ids import AggregateId
 from persistence.columns import metadata
 from persistence.engine.database import Transaction
+from persistence.engine.errors import SavepointsRequired
 from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 
 
@@ -36,18 +37,83 @@ def is_same_value(old: Any, new: Any) -> bool:
     return (old == new) is True  # An array of NumPy answers with an array.
 
 
-def explain_changed_version(
-    transaction: Transaction, dto_class: type, written: Mapping[AggregateId, int]
+class WrittenVersions:
+    """The versions that a batch has written to one foreign table, until they are checked.
+
+    A check can wait beyond its segment if the update has raised the version by one. After any
+    other write, a later command's SQL could make up for the steps that a trigger has left out.
+
+    Attributes:
+        of_segment: Those of the current segment, by id.
+        may_wait: Whether their check can wait.
+    """
+
+    def __init__(self, transaction: Transaction, dto_class: type) -> None:
+        self._transaction = transaction
+        self._dto_class = dto_class
+        self.of_segment: dict[AggregateId, int] = {}
+        self._earlier: dict[AggregateId, int] = {}
+        self.may_wait = True
+
+    def add(self, aggregate_id: AggregateId, version: int, loaded_version: int | None) -> None:
+        self.of_segment[aggregate_id] = version
+        self.may_wait &= version - 1 == loaded_version
+
+    def postpone(self) -> None:
+        """Leave those of the segment to the next check, or to the next load of their rows."""
+        self._earlier |= self.of_segment
+        self.of_segment.clear()
+
+    def check_loaded(self, ids: Collection[AggregateId], dtos: Mapping[AggregateId, Any]) -> None:
+        """Check the rows that were loaded again, before a further write hides a wrong version.
+
+        Raises:
+            SavepointsRequired: A trigger may have replaced one.
+        """
+        written = {each: self._earlier[each] for each in self._earlier.keys() & ids}
+        if not written:
+            return
+        stored = {each: dtos[each].version for each in written if each in dtos}
+        # A handler may catch the error. So they stay, and the last check raises again.
+        if problem := self._explain(written, stored):
+            raise SavepointsRequired(problem)
+        for each in written:
+            del self._earlier[each]
+
+    def check(self) -> str | None:
+        """Read all versions, and describe the problem if a trigger has replaced one."""
+        written = self._earlier | self.of_segment
+        if not written:
+            return None
+        query = _build_version_query(self._dto_class, condition_for(written))
+        stored = dict(self._transaction.execute(query, {"ids": list(written)}).all())
+        problem = self._explain(written, stored)
+        self._earlier.clear()
+        self.of_segment.clear()
+        self.may_wait = True
+        return problem
+
+    def _explain(
+        self, written: Mapping[AggregateId, int], stored: Mapping[AggregateId, int]
+    ) -> str | None:
+        if any(each in self._earlier for each in written.keys() - stored.keys()):
+            return "A row was deleted before its version was checked."
+        return _explain_changed_version(self._transaction, self._dto_class, written, stored)
+
+
+def _explain_changed_version(
+    transaction: Transaction,
+    dto_class: type,
+    written: Mapping[AggregateId, int],
+    found: Mapping[AggregateId, int],
 ) -> str | None:
-    """Describe the problem if a trigger has replaced a version that was just written.
+    """Describe the problem if a trigger has replaced a version that was written.
 
     A higher version may also come from a further update of the row, as by the trigger of a ledger.
     That is a change of the application like any other.
     """
     key, version = _id_and_version_columns(dto_class)
-    query = _build_version_query(dto_class, condition_for(written))
-    rows = transaction.execute(query, {"ids": list(written)})
-    stored = {row_id: number for row_id, number in rows if number != written[row_id]}
+    stored = {row_id: number for row_id, number in found.items() if number != written[row_id]}
     if not stored:
         return None
     row_id = min(stored, key=lambda each: (stored[each] or 0) - written[each])

@@ -13,11 +13,7 @@ from sqlalchemy import inspect, select
 from domain.aggregate_root import D
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
-from persistence.aggregates.foreign_rows import (
-    explain_changed_version,
-    has_foreign_table,
-    lock_versions,
-)
+from persistence.aggregates.foreign_rows import WrittenVersions, has_foreign_table, lock_versions
 from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -70,6 +66,7 @@ class TrackedAggregate(Generic[D]):
         dto: Its current state, or None if it does not exist.
         stored: The DTO whose row is in the table, or None if there is no row.
         version_at_removal: The last version of an earlier, deleted aggregate with this id, or 0.
+        loaded_version: The version of its row when it was loaded, or None if there was no row.
         removed: The DTO that was removed in this transaction, until its row is deleted.
         is_changed: Whether there are changes to write.
         is_saved: Whether the current command has saved or removed it.
@@ -82,6 +79,7 @@ class TrackedAggregate(Generic[D]):
     dto: D | None
     stored: D | None
     version_at_removal: int = 0
+    loaded_version: int | None = None
     removed: D | None = None
     is_changed: bool = False
     is_saved: bool = False
@@ -132,13 +130,13 @@ class IdentityMap(ABC, Generic[D]):
     _saved_events: list[SavedEvent]  # of the current command, also those of other types
     # The maps that `begin_command` must reset, as the keys. Each adds itself when it is used.
     _active_maps: dict[IdentityMap[Any], None]
+    _written_versions: WrittenVersions  # only of foreign rows, also those of earlier segments
     _is_schema_newer: Callable[[], bool]  # It asks the database.
 
     def __post_init__(self) -> None:
         self._id_type = _id_type_of_mapped_dto(self.dto_class)
         self._is_foreign = has_foreign_table(self.dto_class)
         self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
-        self._unchecked_versions: dict[AggregateId, int] = {}  # only of foreign rows
         self.touched: list[TrackedAggregate[D]] = []
         self._created: list[TrackedAggregate[D]] = []  # since the last `write_new`
         # Those that `write_new` has written during this command, with their `version_at_removal`.
@@ -169,6 +167,8 @@ class IdentityMap(ABC, Generic[D]):
             dtos, failures = loader.load(list(ids))
             self._unloadable |= failures
             ids -= failures.keys()
+            if self._is_foreign:
+                self._written_versions.check_loaded(ids, dtos)
             missing = ids - dtos.keys()
             locked_by_others = self._existing_ids(missing) if missing and not wait else set()
             missing -= locked_by_others
@@ -181,10 +181,15 @@ class IdentityMap(ABC, Generic[D]):
         self._active_maps[self] = None
         for aggregate_id in ids:
             dto = dtos.get(aggregate_id)
+            version = None if dto is None else dto.version
             self._tracked[aggregate_id] = TrackedAggregate(
-                aggregate_id, dto, stored=dto, version_at_removal=versions.get(aggregate_id, 0)
+                aggregate_id,
+                dto,
+                stored=dto,
+                version_at_removal=versions.get(aggregate_id, 0),
+                loaded_version=version,
             )
-            self._locked_by_command[aggregate_id] = None if dto is None else dto.version
+            self._locked_by_command[aggregate_id] = version
         return locked_by_others
 
     def get(self, aggregate_id: AggregateId) -> D | None:
@@ -297,7 +302,7 @@ class IdentityMap(ABC, Generic[D]):
             if entry.dto is not None:
                 self._set_values(entry.dto, before.values)
         if to_savepoint:  # The rollback has released the command's locks.
-            self._unchecked_versions.clear()
+            self._written_versions.of_segment.clear()
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
         unsaved = [entry for entry in self.touched if to_savepoint or not entry.is_changed]
@@ -408,21 +413,13 @@ class IdentityMap(ABC, Generic[D]):
             entry.stored = None
             entry.version_at_removal = entry_version_at_removal
             entry.is_changed = True
-            self._unchecked_versions.pop(entry.key, None)
+            self._written_versions.of_segment.pop(entry.key, None)
             self._created.append(entry)
             self._has_lost_rows = True
         released = list(self._locked_by_command.items())[mark.locked_count :]
         versions = {key: version for key, version in released if version is not None}
         if versions and lock_versions(self._transaction, self.dto_class, versions) != versions:
             raise ConcurrentWrite("An aggregate has changed after a rollback had unlocked it.")
-
-    def explain_changed_version(self) -> str | None:
-        """Describe the problem if a trigger has replaced a version written since the last call."""
-        written = self._unchecked_versions
-        if not written:
-            return None
-        self._unchecked_versions = {}
-        return explain_changed_version(self._transaction, self.dto_class, written)
 
     def _write_tracked_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         changed = [entry for entry in entries if entry.is_changed]
@@ -461,7 +458,7 @@ class IdentityMap(ABC, Generic[D]):
             entry.removed = None
             entry.is_changed = False
             if self._is_foreign and entry.dto is not None:
-                self._unchecked_versions[entry.key] = entry.dto.version
+                self._written_versions.add(entry.key, entry.dto.version, entry.loaded_version)
 
     def retire(self, refuse_use: Callable[[], None]) -> None:
         """Call a function that raises at any further use, because another segment has begun."""

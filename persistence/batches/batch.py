@@ -212,7 +212,7 @@ class Batch(AbstractContextManager["Batch"]):
         """Write the current segment, and replace it by one that has nothing in memory."""
         self.segment.write()
         self.require_shared_transaction()  # The write has called the project's hooks.
-        self.segment.check_versions()
+        self.segment.check_or_postpone_versions()
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
             self.segment = self.segment.hand_over(self._refuse_earlier_segment)

@@ -19,6 +19,7 @@ from persistence.aggregates.bypass import Bypass
 from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
 from persistence.aggregates.converted_fields import enable_conversions
 from persistence.aggregates.field_types import check_field_types
+from persistence.aggregates.foreign_rows import WrittenVersions
 from persistence.aggregates.identity_map import IdentityMap, SavedEvent
 from persistence.aggregates.mapping_checks import (
     check_dto_table_mapping,
@@ -94,6 +95,9 @@ class Segment:
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
         self.bypass: Bypass = previous.bypass if previous else Bypass()
         self._held_locks: HeldLocks = previous._held_locks if previous else set()
+        self._written_versions: dict[type, WrittenVersions] = (
+            previous._written_versions if previous else {}
+        )
         self._earlier_objects: list[InstanceState[Any]] = (
             previous._earlier_objects if previous else []
         )
@@ -174,7 +178,10 @@ class Segment:
         removed_versions = None
         if removable:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
-        arguments = (dto_class, name, removed_versions, self.saved_events, self._active_maps)
+        if dto_class not in self._written_versions:
+            self._written_versions[dto_class] = WrittenVersions(self._transaction, dto_class)
+        shared = (self.saved_events, self._active_maps, self._written_versions[dto_class])
+        arguments = (dto_class, name, removed_versions, *shared)
         if self.savepoints is Savepoints.FULL:  # No slower way is left to repeat the command.
             self.bypass.forbid()
         if is_mapped_to_plain_columns_only(dto_class) or self.bypass.admits(dto_class):
@@ -501,10 +508,18 @@ class Segment:
         A trigger that adds 1 to each update agrees if the commands are written one by one.
         """
         with translate_write_errors():
-            for identity_map in self._identity_maps:
-                problem = identity_map.explain_changed_version()
-                if problem:
+            for versions in self._written_versions.values():
+                if problem := versions.check():
                     raise error_class(problem)
+
+    def check_or_postpone_versions(self) -> None:
+        """Do the same before another segment, unless one check at the batch's end will do."""
+        all_versions = self._written_versions.values()
+        if self.savepoints is Savepoints.NONE and all(each.may_wait for each in all_versions):
+            for versions in all_versions:
+                versions.postpone()
+        else:
+            self.check_versions()
 
     def hand_over(self, refuse_use: Callable[[], None]) -> Segment:
         """Close this written segment, and return the next one of its transaction."""
