@@ -69,7 +69,8 @@ def find_building_hooks(mapper: Mapper[Any]) -> list[Any]:
 
 def has_own_hook(connection: Connection) -> bool:
     """Tell whether a connection has more hooks than its engine."""
-    return any(
+    # SQLAlchemy sets this flag with the first hook, and comparing all events is slow.
+    return connection._has_events and any(
         len(getattr(connection.dispatch, event)) > len(getattr(connection.engine.dispatch, event))
         for event in _CONNECTION_EVENTS
     )
