@@ -5,6 +5,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, copy_context
 from enum import Enum, auto
+from functools import cache
+from threading import RLock
 from typing import Any
 
 from sqlalchemy.orm import InstanceState, SessionTransaction
@@ -50,6 +52,7 @@ _CHANGED_IN_ORM = (
     " the ORM writes. Change it only after the last check, and name it in `keys` or `others`."
 )
 _KEPT_OBJECT_MESSAGE = "an ORM object was kept beyond its segment"
+_PREPARATION_LOCK = RLock()
 
 
 class Savepoints(Enum):
@@ -170,11 +173,7 @@ class Segment:
         return self._write_order[identity_map.dto_class]
 
     def _create_identity_map(self, dto_class: Any, name: str, removable: bool) -> IdentityMap[Any]:
-        check_dto_table_mapping(dto_class)
-        check_field_types(dto_class)
-        enable_conversions(dto_class)  # first, so that the checks see the stored values
-        enable_value_checks_before_write(dto_class)
-        watch_dto_and_parts(dto_class)
+        _prepare_class(dto_class)
         removed_versions = None
         if removable:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
@@ -545,6 +544,18 @@ class Segment:
             identity_map.clear()
         if self._session:
             self._session.end()
+
+
+@cache
+def _prepare_class(dto_class: type) -> None:
+    """Check a mapped class, and add our hooks to it."""
+    # `cache` lets several threads in at once. Each step is cached too, so the later ones skip it.
+    with _PREPARATION_LOCK:
+        check_dto_table_mapping(dto_class)
+        check_field_types(dto_class)
+        enable_conversions(dto_class)  # first, so that the checks see the stored values
+        enable_value_checks_before_write(dto_class)
+        watch_dto_and_parts(dto_class)
 
 
 class _Discarded(Exception):
