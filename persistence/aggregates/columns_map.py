@@ -148,6 +148,8 @@ class ColumnsMap(IdentityMap[D]):
     def needs_load(self, entry: TrackedAggregate[D]) -> bool:
         if entry.dto is None or entry.removed is not None:
             return entry.is_saved
+        if entry.is_saved and self._fields.set_on_update:  # Each command needs its own update.
+            return True
         old = entry.old_values
         new = vars(entry.dto)
         for name in self._fields.opaque:
@@ -155,8 +157,6 @@ class ColumnsMap(IdentityMap[D]):
                 return True
         if not entry.is_saved:
             return False
-        if self._fields.set_on_update:  # Each command needs an update of its own.
-            return True
         for name in self._fields.zoned:
             if _is_naive(new.get(name)):
                 return True

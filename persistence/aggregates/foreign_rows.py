@@ -28,7 +28,8 @@ def is_same_value(old: Any, new: Any) -> bool:
     if type(old) is not type(new):
         return False
     if isinstance(old, dict):
-        return is_same_value(list(old.items()), list(new.items()))
+        has_same_keys = is_same_value(list(old), list(new))
+        return has_same_keys and all(map(is_same_value, old.values(), new.values(), strict=True))
     if isinstance(old, list | tuple):
         return len(old) == len(new) and all(map(is_same_value, old, new, strict=True))
     if is_dataclass(old):

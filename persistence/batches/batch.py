@@ -107,7 +107,7 @@ class Batch(AbstractContextManager["Batch"]):
     def session(self) -> Session:
         """The session of the current segment."""
         self.session_request_count += 1
-        return self.segment.session
+        return self.segment.lend_session()
 
     def insert(self, table: Any, values: Mapping[str, Any]) -> None:
         """Add a row of `UnitOfWork.insert`."""

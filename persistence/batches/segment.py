@@ -107,6 +107,7 @@ class Segment:
         self._map_by_class: dict[type[Any], IdentityMap[Any]] = {}
         self._identity_maps: list[IdentityMap[Any]] = []
         self._session: UnitOfWorkSession | None = None
+        self._has_lent_session = False
         self._proof: Proof | None = None
         self._has_expired_objects = False  # by a rollback. The ORM would load each by itself.
         self._factory_reads = FactoryReads()
@@ -153,6 +154,11 @@ class Segment:
                 lambda: self._runs_project,
             )
         return self._session
+
+    def lend_session(self) -> UnitOfWorkSession:
+        """Return the session for the project's code."""
+        self._has_lent_session = True
+        return self.session
 
     @property
     def has_saved_aggregate(self) -> bool:
@@ -476,7 +482,8 @@ class Segment:
 
     def write(self) -> None:
         """Write the aggregates, and then the project's rows and objects."""
-        if self._session:
+        # `insert` needs the session, but does not let the project add a hook to it.
+        if self._session and (self._has_lent_session or self._orm_classes):
             self.bypass.note_session_hooks(self._session)
         self.bypass.require_unnoticed()
         if self._session is None:
