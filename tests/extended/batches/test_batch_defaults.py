@@ -19,6 +19,7 @@ from tests.support.program_steps import (
     CARTS_ARE_AUDITED,
     as_clerk,
     ask,
+    ask_sum,
     assign,
     audit_of,
     flush,
@@ -126,7 +127,9 @@ def test_the_time_as_a_default_is_noticed_after_a_harmless_update(postgresql):
             Program([cart(save(), *BOOK, id=3)], [audit_of("seat")], "defaults"),
         ),
         "a trigger of a column with onupdate": (
-            Program([cart(id=1), cart(id=2)], [audit_of("edits")], "unmapped onupdate"),
+            Program(
+                [cart(), kiosk(ask_sum("trail.amount"))], [audit_of("edits")], "unmapped onupdate"
+            ),
         ),
     },
 )

@@ -7,12 +7,12 @@ import sqlalchemy as sa
 
 from tests.support.program_model import carts
 from tests.support.program_steps import execute, step, trigger
-from tests.support.programs import FAILED, OK, Program, Runner, cart, check, kiosk
+from tests.support.programs import FAILED, OK, Program, Runner, cart, check, kiosk, observe_commits
 
-# Only the first update of the cart 1 keeps its old version.
+# Only the first update of a cart without a seat keeps its old version.
 KEEPS_VERSION = trigger(
     "BEFORE UPDATE ON carts",
-    "IF NEW.id = 1 AND NEW.seat IS NULL AND NEW.total = 1 THEN NEW.version := OLD.version; END IF",
+    "IF NEW.total = 1 AND NEW.seat IS NULL THEN NEW.version := OLD.version; END IF",
 )
 ADDS_ONE = trigger("BEFORE UPDATE ON carts", "NEW.version := OLD.version + 1")
 TOUCH = execute(carts.update().where(carts.c.id == 1).values(seat=1))
@@ -20,10 +20,10 @@ TOUCH = execute(carts.update().where(carts.c.id == 1).values(seat=1))
 
 @step
 def save_with_event(scope):
-    repository = scope.handler.repository
-    root = repository._aggregate_class
+    handler = scope.handler
+    root = handler.repository._aggregate_class
     event = root.Used(number=scope.command.number, total=0, tags=[], at=None)
-    repository.save(root(scope.dto), [event])
+    handler._save_aggregate_and_events(handler.saved(root(scope.dto), event), scope.command)
 
 
 @step
@@ -54,8 +54,8 @@ def test_several_segments_need_one_check(postgresql, mapping):
 @pytest.mark.parametrize(
     "later",
     [
-        cart(id=2),
-        cart(execute(carts.delete().where(carts.c.id == 1)), id=2),
+        kiosk(),
+        kiosk(execute(carts.delete().where(carts.c.id == 1))),
         kiosk(try_to_read_cart()),
     ],
     ids=["nothing", "a deletion", "a handler that catches the error"],
@@ -66,16 +66,24 @@ def test_a_wrong_version_of_an_earlier_segment_fails_its_command(postgresql, lat
 
 
 def test_the_next_write_of_a_row_hides_no_wrong_version(postgresql):
-    check(postgresql, Program([cart(), cart()], [KEEPS_VERSION], "foreign"), [FAILED, FAILED])
+    program = Program(
+        [cart(), cart()], [KEEPS_VERSION], "unmapped onupdate", harmless_triggers=("fires",)
+    )
+    check(postgresql, program, [FAILED, FAILED])
 
 
 def test_later_sql_does_not_make_up_for_a_lost_step(postgresql):
-    program = Program([cart(save_with_event()), kiosk(TOUCH)], [ADDS_ONE], "foreign")
-    check(postgresql, program, [FAILED, OK], {"carts.version": [2, 1]})
+    program = Program(
+        [cart(save_with_event()), kiosk(TOUCH)], [ADDS_ONE], "foreign", harmless_triggers=("fires",)
+    )
+    (failure,) = observe_commits(postgresql, program).result.failures
+    assert "stored the version 2 instead of 3" in failure
 
 
 @pytest.mark.parametrize("load", [[], [kiosk(try_to_read_cart())]], ids=["named", "by a handler"])
 def test_later_sql_may_raise_a_version(postgresql, load):
     raise_version = execute(carts.update().values(version=carts.c.version + 1))
     program = Program([cart(), cart(id=2), kiosk(raise_version), *load, cart()], mapping="foreign")
-    check(postgresql, program, stored={"carts.version": [4, 3]})
+    observed = observe_commits(postgresql, program)
+    assert observed.result.column("carts.version") == [4, 3]
+    assert set(observed.commits) == {0}
