@@ -3,19 +3,21 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from importlib import import_module
+from math import inf
 from threading import get_ident
 from time import monotonic, sleep
 from typing import Any
 
-from sqlalchemy import URL, Connection, Engine, MetaData, QueuePool, event
+from sqlalchemy import URL, Connection, Engine, MetaData, NullPool, QueuePool, event
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
+from sqlalchemy.util import ThreadLocalRegistry
 
 from persistence.columns import metadata
 from persistence.engine.attendant import Watch
 from persistence.engine.database import Database, is_own_engine
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.own_schema import foreign_metadata
-from persistence.held.django import DjangoHold, is_django_connection
+from persistence.held.django import DjangoHold, is_django_connection, pool_of_django
 from persistence.held.engines import EngineHold, PlainHold, engine_of, is_held
 from persistence.held.examination import Terms
 from persistence.held.hold import Hold
@@ -24,6 +26,7 @@ from persistence.held.sessions import find_hook_of_sessionmaker
 __all__ = [
     "MetaData",
     "Session",
+    "count_connections",
     "create_hold",
     "find_hook_of_sessionmaker",
     "has_kept_connection",
@@ -61,6 +64,22 @@ def create_hold(source: Any, database: Database, watch: Watch, terms: Terms) -> 
     if is_django_connection(source):
         return DjangoHold(database, watch, terms, source)
     return EngineHold(database, watch, terms, source)
+
+
+def count_connections(source: Any) -> float:
+    """Return how many commands can use a service's `database` at once."""
+    if source is None:
+        return inf
+    if is_django_connection(source):
+        django_pool = pool_of_django(source)
+        return django_pool.max_size if django_pool else inf
+    if isinstance(source, scoped_session) and not isinstance(source.registry, ThreadLocalRegistry):
+        return 1  # Its `scopefunc` may give several threads one session.
+    pool = engine_of(source).pool
+    if isinstance(pool, QueuePool):
+        overflow = pool._max_overflow  # SQLAlchemy has no public way to it.
+        return inf if overflow < 0 else pool.size() + overflow
+    return inf if isinstance(pool, NullPool) else 1
 
 
 def url_of_django_database() -> URL:

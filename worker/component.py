@@ -70,7 +70,10 @@ class Component:
         self.codec = codec
         self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._why_not_allowed)
         self.tracing = Tracing()
-        self.database = settings.open_database()
+        # The variable may only change the number: `LANES` is a claim about the code.
+        lane_count = (settings.lanes or definition.lanes) if definition.lanes > 1 else 1
+        self.database = settings.open_database(lane_count=lane_count)
+        self.lane_count = self.database.lane_count
 
     @cached_property
     def handler_by_task_type(self) -> dict[str, TaskHandlerClass]:

@@ -32,6 +32,7 @@ _COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0
 _RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
 _MAX_QUEUE_OR_EXCHANGE_NAME_BYTES = 250
 # The senders to a foreign queue know no limit of ours. Parsing so much JSON can take 100 MB.
+MAX_LANES = 64
 _DEFAULT_FOREIGN_MESSAGE_BYTES = 4 * 2**20
 _RETRY_DELAY_LIMIT_SECONDS = 1e6
 
@@ -90,6 +91,8 @@ class Settings(BrokerSettings):
             which only a new queue can change. With false, all consumers work, in no order.
         prefetch_count: The largest number of unacknowledged commands that a consumer holds.
         batch_size: The largest number of commands in one batch.
+        lanes: Replaces the number of `LANES` in `component.py`. It is ignored unless that is
+            above 1.
         max_attempts: How many times a failing command is tried before it becomes a dead letter.
             Failing tasks are limited by their `retry_for` instead.
         retry_delays: The seconds between attempts. The last delay repeats, and each is lengthened
@@ -122,6 +125,7 @@ class Settings(BrokerSettings):
     project_name: str = "component"
     prefetch_count: int
     batch_size: int
+    lanes: int | None = None
     max_attempts: int
     ordered_retries: bool = False
     retry_delays: tuple[float, ...]
@@ -312,6 +316,7 @@ def read_settings() -> Settings:
         single_active_consumer=single_active_consumer,
         prefetch_count=env.int("PREFETCH_COUNT", 2000, validate=validate.Range(1, 65535)),
         batch_size=env.int("BATCH_SIZE", 1000, validate=validate.Range(1, 10_000)),
+        lanes=env.int("LANES", None, validate=validate.Range(1, MAX_LANES)),
         max_attempts=env.int("MAX_ATTEMPTS", 5, validate=validate.Range(1, 1000)),
         retry_delays=env.read_parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
         ordered_retries=env.bool("ORDERED_RETRIES", single_active_consumer is not False),

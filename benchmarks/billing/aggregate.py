@@ -3,6 +3,7 @@
 It also runs on release 0.8.
 """
 
+import os
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
@@ -127,4 +128,5 @@ MAPPING = Mapping(AccountDTO, models.Account.__table__)
 AGGREGATES = (
     Aggregate(name="account", handler=Accounts, mapping=MAPPING, dependencies=dependencies),
 )
+LANES = int(os.environ.get("BENCH_LANES", "1"))
 HARMLESS_TRIGGERS = ("set_updated_at",)

@@ -26,6 +26,7 @@ from worker.amqp.shards import ROUTING_KEYS
 AGGREGATE, SERVICE = "benchmarks.billing.aggregate", "benchmarks.billing.service"
 COMMAND_FACTOR = 0.3  # It multiplies the setting `COMMANDS`.
 THREAD_COUNTS = (4, 8, 16)  # in each of dramatiq's two processes
+LANE_COUNT = 8
 POLL_SECONDS = 0.05
 
 
@@ -60,10 +61,19 @@ def in_parallel(count: int, **settings: str) -> System:
     return replace(system, programs=programs, environment=environment, in_order=False)
 
 
+def in_lanes(system: System) -> System:
+    environment = system.environment | {"BENCH_LANES": str(LANE_COUNT)}
+    return replace(system, name=f"{system.name}, {LANE_COUNT} lanes", environment=environment)
+
+
 def systems() -> list[System]:
+    aggregate = ours("aggregate", AGGREGATE)
+    service = ours("application service", SERVICE)
     return [
-        ours("aggregate", AGGREGATE),
-        ours("application service", SERVICE),
+        aggregate,
+        in_lanes(aggregate),
+        service,
+        in_lanes(service),
         on_shards(3),
         on_shards(2, BATCH_SIZE="50"),
         on_shards(3, BATCH_SIZE="50"),

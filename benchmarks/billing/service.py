@@ -1,5 +1,7 @@
 """The billing as an application service: a module of `AGGREGATES`."""
 
+import os
+
 from benchmarks.billing import callbacks, commands
 from benchmarks.billing.models import Base
 from domain import Change, Command, handles, message
@@ -42,4 +44,5 @@ class Billing(ServiceHandler):
         return self.done(self.Changed(by=name))
 
 
+LANES = int(os.environ.get("BENCH_LANES", "1"))
 SERVICES = (Service(name="account", handler=Billing, key="account_id", metadata=Base.metadata),)

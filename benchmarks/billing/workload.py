@@ -1,6 +1,7 @@
 """The commands of the case, its tables, and the check of their content afterwards."""
 
 import json
+import os
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -16,7 +17,7 @@ from benchmarks.verify import NotDone
 from benchmarks.workload import Update, Workload
 
 ACCOUNT_COUNT = 500
-ACCOUNTS_PER_CUSTOMER = 2
+ACCOUNTS_PER_CUSTOMER = ACCOUNT_COUNT // int(os.environ.get("BENCH_CUSTOMERS", "250"))
 IDLE_INTERVAL = 50  # So 2% of the commands change nothing.
 FIRST_SETTINGS = {"language": "first", "reminders": {"days": [3, 10], "by_mail": True}}
 TEXT_FIELDS = {"ChangePlan": "plan", "ChangeEmail": "email", "SetLanguage": "language"}

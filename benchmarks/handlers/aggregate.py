@@ -339,6 +339,7 @@ _OPTIONS: dict[Handler, dict[str, Any]] = {
     Handler.ORM_OBJECTS: {"dependencies": lambda unit, _: {"totals": TotalsByORM(unit)}},
 }
 
+LANES = int(os.environ.get("BENCH_LANES", "1"))
 if CASE.handler is Handler.LEDGER_AGGREGATE:
     AGGREGATES = _entity_and_entry()
 else:

@@ -77,6 +77,7 @@ class Batch(AbstractContextManager["Batch"]):
         self._written_tables: set[Name] = set()  # as far as proofs have seen them
         self.other_connections = OtherConnections(self.transaction, self._written_tables)
         self._is_written = False
+        self._notifies = True
         self.session_request_count = 0
         self.is_unit_a_key = False
         self._catalogue: Catalogue | None = None
@@ -248,6 +249,15 @@ class Batch(AbstractContextManager["Batch"]):
             self.write()
         with translate_driver_errors():
             self.transaction.commit()
+        self._notify_after_commit()
+
+    def leave_notifications_to_attendant(self) -> None:
+        """Send no NOTIFY in this transaction, since no other could commit at the same time."""
+        self._notifies = False
+
+    def _notify_after_commit(self) -> None:
+        if not self._notifies and self._database.is_postgresql:
+            self._database.attendant.notify_soon(self.notifications)
 
     def _run_write_step(self, step: Callable[[], None]) -> None:
         self._alive()
@@ -256,7 +266,7 @@ class Batch(AbstractContextManager["Batch"]):
 
     def _write_buffers(self, small_write: TableRows | None) -> None:
         """Write the inbox, the outbox, waiting commands and dead letters, and `small_write`."""
-        notifications = self.notifications
+        notifications = self.notifications if self._notifies else []
         writes = self.pending_writes
         if small_write:
             for step in plan_writes(self.transaction, [small_write, *writes], notifications):

@@ -65,14 +65,10 @@ class ServiceBatch(Batch):
         with self.hold.finishing(seconds):
             self.transaction.begin_last_statement()
             yield
+        self._notify_after_commit()
 
-    def write_together(self, further: list[WriteStatement], *, notifies: bool) -> None:
+    def write_together(self, further: list[WriteStatement]) -> None:
         """Write all that was recorded, by one statement. Wait lists do not advance."""
-        notifications = self.notifications if notifies else []
+        notifications = self.notifications if self._notifies else []
         for step in plan_writes(self.transaction, [*further, *self.pending_writes], notifications):
             step()
-
-    def notify_soon(self) -> None:
-        """Have the attendant send the notifications, after the commit."""
-        if self._database.is_postgresql:
-            self._database.attendant.notify_soon(self.notifications)

@@ -44,7 +44,8 @@ _SELECT_WAITS = """
                 UNION SELECT unnest(pg_blocking_pids(other)) FROM awaited
             )
             SELECT other FROM awaited
-        )
+        ),
+        pg_blocking_pids(pid) && %(all_pids)s::int[]
     ) ORDER BY waitstart), '[]')
     FROM locks AS waiting
     WHERE pid = ANY (%(pids)s) AND waitstart IS NOT NULL
@@ -92,6 +93,7 @@ class LockWait(NamedTuple):
     seconds: float
     holder: str | None
     is_deadlock: bool
+    is_collision: bool = False  # It waits for another transaction of this process.
 
 
 def is_too_long(wait: LockWait, watch: Watch) -> bool:
@@ -105,6 +107,9 @@ class Attendant:
     Args:
         open_session: Opens a connection of psycopg, with the method `query_scalar`.
         deadline: The seconds after which a database that does not answer counts as away.
+
+    Attributes:
+        collision_seconds: For how long it has seen its transactions wait for each other.
     """
 
     def __init__(self, open_session: Callable[[], Any], deadline: float) -> None:
@@ -117,6 +122,7 @@ class Attendant:
         self._thread: Thread | None = None
         self._session: Any = None
         self._is_failing = False
+        self.collision_seconds = 0.0
 
     def add(self, watch: Watch) -> None:
         with self._mutex:
@@ -143,13 +149,17 @@ class Attendant:
 
     def _run(self) -> None:
         while not self._end_if_idle():
+            slept_at = monotonic()
             sleep(TICK_SECONDS)
             with self._mutex:
                 watches = list(self._watches)
                 notifications = self._notifications
                 self._notifications = set()
             if slow := [watch for watch in watches if _has_slow_statement(watch)]:
-                self._end_long_wait(slow)
+                waits = self._read_waits(slow, watches)
+                self._end_long_wait(slow, waits)
+                collision_count = sum(wait.is_collision for wait in waits or ())
+                self.collision_seconds += collision_count * (monotonic() - slept_at)
             if notifications:
                 channels, payloads = map(list, zip(*notifications, strict=True))
                 self._query_value(_NOTIFY, channels=channels, payloads=payloads)
@@ -162,18 +172,23 @@ class Attendant:
             self._thread = None
             return True
 
-    def _end_long_wait(self, slow: list[Watch]) -> None:
+    def _read_waits(self, slow: list[Watch], watches: list[Watch]) -> list[LockWait] | None:
+        pids = [watch.pid for watch in slow]
+        rows = self._query_value(_SELECT_WAITS, pids=pids, all_pids=[each.pid for each in watches])
+        return None if rows is None else list(map(LockWait._make, rows))
+
+    def _end_long_wait(self, slow: list[Watch], waits: list[LockWait] | None) -> None:
         """Cancel the oldest wait that is too long. Only one, since that may free the others."""
         watch_by_pid = {watch.pid: watch for watch in slow}
-        rows = self._query_value(_SELECT_WAITS, pids=list(watch_by_pid))
         for watch in slow:
             is_lost_from_sight = (
-                rows is None and monotonic() > watch.busy_since + self._blind_seconds
+                waits is None and monotonic() > watch.busy_since + self._blind_seconds
             )
             if is_lost_from_sight or monotonic() > watch.ends_at:
                 self._cut(watch)
-        for wait in map(LockWait._make, rows or ()):
+        for wait in waits or ():
             watch_by_pid[wait.pid].last_wait_at = monotonic()
+        for wait in waits or ():
             if is_too_long(wait, watch_by_pid[wait.pid]):
                 self._cancel(watch_by_pid[wait.pid], wait)
                 return

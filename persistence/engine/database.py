@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 from functools import cached_property, partial
 from math import inf
 from pathlib import Path
+from threading import Lock
 from time import monotonic, time
 from typing import Any, cast
 
@@ -40,6 +41,7 @@ _PREFER_INDEX_SCANS = sa.text(  # until the end of the transaction
     "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)"
 )
 _AVOID_SORTING = "SELECT set_config('enable_sort', 'off', %(is_local)s)"
+_DEFAULT_POOL_SIZE = 5  # SQLAlchemy's
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SYNC_INTERVAL_SECONDS = 60.0
 _SQLITE_STEPS_BETWEEN_DEADLINE_CHECKS = 100_000
@@ -63,12 +65,15 @@ class Database(AbstractContextManager["Database"]):
         refuses_writes: Have the database refuse each statement that would change it.
         connections: The maximum number of open connections: by default 2, and 15 on SQLite. A
             caller that needs one more waits for up to 30 seconds.
+        lane_count: For how many threads it keeps a connection open. Each further one adds to the
+            default of `connections`.
         lock_timeout: The seconds to wait for a lock on PostgreSQL, instead of a third of the
             deadline.
         schema: The PostgreSQL schema of the tables in `metadata`. SQLite ignores it.
 
     Attributes:
         engine: The SQLAlchemy engine.
+        lane_count: The argument, or 1 on SQLite, which has one writer.
         errors: The number of database errors so far, by the label that the metrics use.
     """
 
@@ -80,6 +85,7 @@ class Database(AbstractContextManager["Database"]):
         read_only: bool = False,
         refuses_writes: bool = False,
         connections: int | None = None,
+        lane_count: int = 1,
         lock_timeout: float | None = None,
         schema: str | None = None,
     ) -> None:
@@ -98,16 +104,23 @@ class Database(AbstractContextManager["Database"]):
         self._clock_synced_at = -inf
         self._clock_offset_seconds = 0.0  # the database's time minus `monotonic()`
         self._last_microseconds = 0
+        self._microseconds_mutex = Lock()
         self._tables_with_rules: set[sa.Table] = set()
+        self.lane_count = lane_count if self.is_postgresql else 1
         if connections is None and self.is_postgresql:
-            connections = 2
-        # One connection stays open. The others are closed when they return to the pool.
-        pool = {"pool_size": 1, "max_overflow": connections - 1} if connections else {}
+            connections = self.lane_count + 1
+        # The others are closed when they return to the pool.
+        pool = (
+            {"pool_size": self.lane_count, "max_overflow": connections - self.lane_count}
+            if connections
+            else {}
+        )
         self.engine = sa.create_engine(
             self.url,
             creator=self.open_session,
             poolclass=_ForkSafePool,
             pool_pre_ping=read_only,
+            pool_use_lifo=self.lane_count > 1,  # At a light load, one session stays warm.
             execution_options=_PRESERVE_ROWCOUNT_OPTIONS,
             **pool,
         )
@@ -142,7 +155,12 @@ class Database(AbstractContextManager["Database"]):
     @cached_property
     def plain_engine(self) -> sa.Engine:
         """An engine with none of our settings, for an application service that names none."""
-        engine = sa.create_engine(self.url, creator=self._connect_plainly, poolclass=_ForkSafePool)
+        engine = sa.create_engine(
+            self.url,
+            creator=self._connect_plainly,
+            poolclass=_ForkSafePool,
+            pool_size=max(_DEFAULT_POOL_SIZE, self.lane_count),
+        )
         enable_quoting_of_reserved_words(engine.dialect)
         if self._own_schema:
             self._own_schema.apply_to(engine)
@@ -276,8 +294,9 @@ class Database(AbstractContextManager["Database"]):
         process knows the database's time only approximately.
         """
         now = int(self.now().timestamp() * 1_000_000)
-        self._last_microseconds = max(now, self._last_microseconds + 1, after + 1)
-        return self._last_microseconds
+        with self._microseconds_mutex:
+            self._last_microseconds = max(now, self._last_microseconds + 1, after + 1)
+            return self._last_microseconds
 
     def fetch_server_time(self, connection: sa.Connection) -> datetime:
         """Synchronize with the database's clock now, and return its time."""

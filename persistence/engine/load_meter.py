@@ -15,16 +15,18 @@ class LoadMeter:
     """Adds up the results of queries.
 
     Args:
-        has_limit: Whether to raise `TooMuchLoaded` above `MAX_LOADED_BYTES`.
+        has_limit: Whether to raise `TooMuchLoaded` above its share of `MAX_LOADED_BYTES`.
+        share: Less than 1 if other transactions run at the same time.
     """
 
-    def __init__(self, *, has_limit: bool) -> None:
+    def __init__(self, *, has_limit: bool, share: float = 1) -> None:
+        self._max_bytes = share * MAX_LOADED_BYTES
         self._has_limit = has_limit
         self._byte_count = 0
 
     @property
     def has_room_for_twice(self) -> bool:
-        return 2 * self._byte_count < MAX_LOADED_BYTES
+        return 2 * self._byte_count < self._max_bytes
 
     def measure(self, cursor: Any) -> None:
         """Take the cursor of a statement whose rows are not fetched yet."""
@@ -51,5 +53,5 @@ class LoadMeter:
 
     def _add(self, byte_count: int) -> None:
         self._byte_count += byte_count
-        if self._has_limit and self._byte_count > MAX_LOADED_BYTES:
+        if self._has_limit and self._byte_count > self._max_bytes:
             raise TooMuchLoaded("The aggregates of the batch are too large.")

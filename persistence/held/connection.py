@@ -141,9 +141,7 @@ class HeldConnection:
                 "A service's `database` is in AUTOCOMMIT mode.", "Pass one that has transactions."
             )
         known = examination.knowledge_of(self.database).facts_by_driver
-        if driver not in known:
-            known[driver] = self._examine(driver)
-        self.facts = known[driver]
+        self.facts = known.get(driver) or known.setdefault(driver, self._examine(driver))
         self._watch.driver = driver
         self._watch.pid = self.facts.pid
         self.database.attendant.add(self._watch)

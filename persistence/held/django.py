@@ -28,6 +28,11 @@ def is_django_connection(source: object) -> bool:
     return "django.db" in sys.modules and hasattr(source, "in_atomic_block")
 
 
+def pool_of_django(source: Any) -> Any:
+    """Return the pool of psycopg from which a connection of Django comes, or None."""
+    return getattr(source, "pool", None)
+
+
 class DjangoHold(Hold):
     """Holds the connection that Django has for this thread."""
 
@@ -74,6 +79,10 @@ class DjangoHold(Hold):
         for values in self._hook_values:
             if name := values.find_change():
                 self.connection.end_with(NotReproducible(_LATE_HOOK_MESSAGE.format(name)))
+
+    def close(self) -> None:
+        if pool_of_django(self._wrapper):  # Another lane may need that connection.
+            self._wrapper.close()
 
     def take_connection(self) -> Any:
         wrapper = self._wrapper

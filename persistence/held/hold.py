@@ -112,7 +112,8 @@ class Hold(ABC):
         self.connection.raise_if_ended()
         self.connection.commit()
 
-    def close(self) -> None:  # noqa: B027 - Django has no sessions
+    @abstractmethod
+    def close(self) -> None:
         """Close what has taken part, after the hooks or after a failure."""
 
     def _explain(self, error: Exception) -> Exception:

@@ -30,6 +30,8 @@ _FRAME_PREFIX = struct.Struct(">BxxI")  # type, channel, size
 _PUBLISH_METHOD = struct.pack(">I", spec.Basic.Publish.INDEX)
 _THREAD_SAFE_MODULE = "pika.adapters.thread_safe_connection"
 _thread = threading.local()
+_wrapping_mutex = threading.Lock()
+_heartbeat_mutex = threading.Lock()  # Lanes may publish by one connection of the project.
 
 
 class Interceptor(Protocol):
@@ -66,7 +68,8 @@ def current_interceptor() -> Interceptor | None:
 
 @contextmanager
 def intercepting(interceptor: Interceptor | None) -> Iterator[None]:
-    _wrap_libraries()
+    with _wrapping_mutex:
+        _wrap_libraries()
     earlier = current_interceptor()
     _thread.interceptor = interceptor
     try:
@@ -176,7 +179,7 @@ def _publish_by_pika(
     elif connection.is_open:
         # Its messages may be all that has kept it alive. Its loss harms no publication.
         # pika does not dispatch twice, so no consumer of that connection runs inside this call.
-        with suppress(AMQPError), connection._acquire_event_dispatch():
+        with _heartbeat_mutex, suppress(AMQPError), connection._acquire_event_dispatch():
             connection.process_data_events(0)
 
 

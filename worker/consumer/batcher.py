@@ -82,11 +82,11 @@ class Batcher:
         self._contention = contention
         self._early_end_seconds = EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT * settings.database_deadline
         self._max_seconds_of_failure = settings.batch_seconds
-        slow_command_ids: set[UUID | None] = set()
+        isolated_ids: set[UUID | None] = set()
         waiting_seconds = min(WAITING_COMMAND_BATCH_TARGET_SECONDS, settings.batch_seconds)
         waiting_sizer = BatchSizer(settings.batch_size, waiting_seconds)
-        self._from_queue = PendingCommands(sizer, slow_command_ids)
-        self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
+        self._from_queue = PendingCommands(sizer, isolated_ids)
+        self._from_waiting = PendingCommands(waiting_sizer, isolated_ids)
         self._are_pending_owed = False  # about those of `_from_waiting`
         self._recovering: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
@@ -192,24 +192,25 @@ class Batcher:
     def _choose(self, source: PendingCommands, policy: LockPolicy) -> ChosenBatch:
         if source is self._from_queue:
             return ChosenBatch(self._take_new(policy), source, False, policy)
-        commands = self._take_waiting()
+        self._fill_from_table()
         busy_row = self._contention.busy_row
         own_policy = policy.waiting_for(busy_row) if busy_row else policy
+        admission = self._processor.open_admission(source.upcoming, own_policy)
+        commands = source.next_batch(admission, runs_alone=self._contention.needs_own_batch)
         return ChosenBatch(commands, source, True, own_policy)
 
     def _take_new(self, policy: LockPolicy) -> MessageBatch:
         pending = self._from_queue
-        admission = self._processor.open_admission()
-        if policy.locked_kinds:
+        if policy.locked_kinds or not pending:
             pending.extend(self._deliveries.take(pending.sizer.size))
+        admission = self._processor.open_admission(pending.upcoming, policy)
+        if policy.locked_kinds:
             return pending.next_batch(
                 admission, partial(self._contention.needs_locked_table, policy)
             )
-        if not pending:
-            pending.extend(self._deliveries.take(pending.sizer.size))
         return pending.next_batch(admission)
 
-    def _take_waiting(self) -> MessageBatch:
+    def _fill_from_table(self) -> None:
         pending = self._from_waiting
         self._processor.lower_crash_counts()  # A count that is left would look like a crash.
         if self._scheduler.owes_rows and not (self._contention.busy_row or self._are_pending_owed):
@@ -217,8 +218,6 @@ class Batcher:
         if not pending:
             self._are_pending_owed = self._scheduler.owes_rows
             pending.extend(self._read_waiting(pending.sizer.size))
-        admission = self._processor.open_admission()
-        return pending.next_batch(admission, runs_alone=self._contention.needs_own_batch)
 
     def _read_waiting(self, limit: int) -> MessageBatch:
         if busy_row := self._contention.choose_busy_row():
@@ -278,6 +277,8 @@ class Batcher:
     ) -> None:
         """Put the unfinished commands back, and end the batch's recovery."""
         batch.source.put_back(result.unfinished)
+        for item in result.failed:  # Only alone can its error reach `recovery.py`.
+            batch.source.isolate(item)
         self._recovering = None
         self.batch_for_dry_run = ()
         self._tried = next_state(self._tried, has_pending_commands=self._has_pending_commands)
@@ -368,7 +369,7 @@ class Batcher:
 
     def _fail_attempt(self, batch: ChosenBatch, error: PersistenceError) -> BatchResult:
         if isinstance(error, StatementTimeout):
-            batch.source.note_slow_command(batch.commands[0])
+            batch.source.isolate(batch.commands[0])
         try:
             result = self._processor.fail_attempt(batch.commands, error)
         except PersistenceError as second_error:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 from random import uniform
-from time import monotonic, thread_time
+from time import monotonic, process_time
 
 from persistence.engine.errors import PersistenceError
 from persistence.held.examination import distrust_connections
@@ -106,7 +106,11 @@ class Consumer:
         self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self._attendant = CallAttendant(settings, pause, self._lock, stop, health.activity)
         self._processor = Processor(
-            component, health.activity, pause.keep_alive_if_due, self._attendant
+            component,
+            health.activity,
+            pause.keep_alive_if_due,
+            self._attendant,
+            component.lane_count,
         )
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._known_locks = ActiveConsumerLocks() if settings.keeps_order else LongLocks()
@@ -122,6 +126,10 @@ class Consumer:
         self._event_queues = self._list_event_queues()
         self._readers = deque[QueueReader]()  # of these queues, while this consumer is active
         self._metrics = ConsumerMetrics(database, health)
+        if component.lane_count > 1:
+            self._metrics.export_lanes(component.lane_count)
+        elif (settings.lanes or 1) > component.definition.lanes:
+            log.warning("the variable LANES is ignored, because component.py declares no LANES")
         if settings.shard_keys:
             schedules = component.definition.schedules
             self._metrics.export_skipped_commands(schedule.name for schedule in schedules)
@@ -269,7 +277,7 @@ class Consumer:
         outage = self._database_outage
         self._lock.ensure_held()
         started_at = monotonic()
-        cpu_seconds_before = thread_time()
+        cpu_seconds_before = process_time()
         with self._reporting_errors():
             try:
                 result = source.step()
@@ -277,7 +285,7 @@ class Consumer:
                 self._back_off(source, error)
                 return False
             if result:
-                cpu_seconds = thread_time() - cpu_seconds_before
+                cpu_seconds = process_time() - cpu_seconds_before
                 self._count_batch(result, monotonic() - started_at, cpu_seconds)
         if outage.seconds and (result or not source.unsettled):
             outage.note_success(source)

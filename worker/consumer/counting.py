@@ -54,6 +54,20 @@ class ConsumerMetrics:
         )
         self._left_to_other_shards = Counter[str]()
 
+    def export_lanes(self, lane_count: int) -> None:
+        """Add the metrics that only a consumer with lanes has."""
+        self._metrics.add_callback_gauge("lanes", "The number of lanes.", lambda: lane_count)
+        self._metrics.add_callback_counter(
+            "lane_busy_seconds",
+            "Time that all lanes together have spent on commands.",
+            lambda: self._activity.lane_seconds,
+        )
+        self._metrics.add_callback_counter(
+            "lane_collision_seconds",
+            "Time for which lanes were seen waiting for each other's locks.",
+            lambda: self._database.attendant.collision_seconds,
+        )
+
     def export_skipped_commands(self, schedule_names: Iterable[str]) -> None:
         """Add the metric that only a shard has."""
         self._left_to_other_shards.update(dict.fromkeys(schedule_names, 0))

@@ -2,6 +2,7 @@
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
+from itertools import islice
 from math import inf
 from typing import NamedTuple
 from uuid import UUID
@@ -19,7 +20,7 @@ WAITING_COMMAND_BATCH_TARGET_SECONDS = 0.2
 FIRST_BATCH_SIZE = 256
 BATCH_SPLIT_PARTS_AFTER_TIMEOUT = 32
 
-MAX_REMEMBERED_SLOW_COMMANDS = 1000
+MAX_ISOLATED_COMMANDS = 1000
 
 
 class BatchSizer:
@@ -79,12 +80,12 @@ class PendingCommands:
 
     Args:
         sizer: Chooses the size of these batches.
-        slow_command_ids: Commands that have exceeded a deadline, and so run alone.
+        isolated_ids: Commands that run alone, since they have met a deadline or another error.
     """
 
-    def __init__(self, sizer: BatchSizer, slow_command_ids: set[UUID | None]) -> None:
+    def __init__(self, sizer: BatchSizer, isolated_ids: set[UUID | None]) -> None:
         self.sizer = sizer
-        self._slow_command_ids = slow_command_ids
+        self._isolated_ids = isolated_ids
         self._items: deque[DecodedMessage] = deque()
 
     def __len__(self) -> int:
@@ -92,6 +93,11 @@ class PendingCommands:
 
     def __iter__(self) -> Iterator[DecodedMessage]:
         return iter(self._items)
+
+    @property
+    def upcoming(self) -> Iterator[DecodedMessage]:
+        """The commands from which the next batch is chosen."""
+        return islice(self._items, self.sizer.size)
 
     def extend(self, items: MessageBatch) -> None:
         self._items.extend(items)
@@ -110,10 +116,11 @@ class PendingCommands:
             kept = [item for item in self._items if not (item.row and item.row.list_key in keys)]
             self._items = deque(kept)
 
-    def note_slow_command(self, item: DecodedMessage) -> None:
-        if len(self._slow_command_ids) > MAX_REMEMBERED_SLOW_COMMANDS:
-            self._slow_command_ids.clear()  # One that is still slow is found again.
-        self._slow_command_ids.add(item.command_id)
+    def isolate(self, item: DecodedMessage) -> None:
+        """Let a command have a batch of its own."""
+        if len(self._isolated_ids) > MAX_ISOLATED_COMMANDS:
+            self._isolated_ids.clear()  # One that still fails is found again.
+        self._isolated_ids.add(item.command_id)
 
     def next_batch(
         self,
@@ -147,8 +154,8 @@ class PendingCommands:
             return first.is_suspected_poison == other.is_suspected_poison
         if first.row and (first.crash_count or other.crash_count):
             return False  # Alone, the next crash shows which command is the cause.
-        slow_ids = self._slow_command_ids
-        return first.command_id not in slow_ids and other.command_id not in slow_ids
+        isolated_ids = self._isolated_ids
+        return first.command_id not in isolated_ids and other.command_id not in isolated_ids
 
 
 class ChosenBatch(NamedTuple):

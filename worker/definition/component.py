@@ -37,7 +37,7 @@ from worker.definition.task_handler import (
     sorted_task_classes,
 )
 from worker.runtime.exceptions import SettingsError
-from worker.settings import Settings
+from worker.settings import MAX_LANES, Settings
 
 
 @dataclass(frozen=True)
@@ -54,6 +54,7 @@ class ComponentDefinition:
         on_start: The functions in `ON_START`.
         harmless_triggers: The names in `HARMLESS_TRIGGERS`.
         publication_exchanges: The names in `PUBLICATION_EXCHANGES`, each once.
+        lanes: `LANES`, the number of transactions that may run at once.
     """
 
     aggregates: tuple[Aggregate, ...]
@@ -65,6 +66,7 @@ class ComponentDefinition:
     harmless_triggers: tuple[str, ...] = ()
     services: tuple[Service, ...] = ()
     publication_exchanges: tuple[str, ...] = ()
+    lanes: int = 1
 
     def __post_init__(self) -> None:
         for entry in self.aggregates:
@@ -192,6 +194,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
         harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
         publication_exchanges=_checked_exchanges(getattr(module, "PUBLICATION_EXCHANGES", ())),
+        lanes=_checked_lane_count(getattr(module, "LANES", 1)),
     )
 
 
@@ -246,6 +249,15 @@ def _checked_exchanges(names: Any) -> tuple[str, ...]:
     except (TypeError, ValueError) as error:
         raise SettingsError(str(error)) from None
     return tuple(dict.fromkeys(checked))  # Two publishers would send each row twice.
+
+
+def _checked_lane_count(count: object) -> int:
+    if type(count) is int and 1 <= count <= MAX_LANES:
+        return count
+    raise SettingsError(
+        f"LANES in component.py must be a whole number from 1 to {MAX_LANES}: so many transactions"
+        " may run at once. If that name has another purpose, rename it."
+    )
 
 
 def _checked_start_function(function: object) -> Callable[[], object]:

@@ -22,6 +22,12 @@ from worker.processing.failure_texts import build_dead_letter
 from worker.processing.recorder import Recorder
 
 BuiltinCommand = CancelCommand | SendSnapshot
+_BUILTIN_TYPES = (CancelCommand.__name__, SendSnapshot.__name__)
+
+
+def is_builtin(item: DecodedMessage) -> bool:
+    """Tell whether a message has one of these types, without decoding it."""
+    return item.message.type in _BUILTIN_TYPES
 
 
 class NotWaiting(DomainError):

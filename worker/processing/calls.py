@@ -22,6 +22,7 @@ from worker.definition.service import Service
 from worker.processing import attempts
 from worker.processing.decoding import DecodedMessage
 from worker.processing.publications import UnlistedExchange
+from worker.runtime.activity import RunningCommand
 from worker.runtime.exceptions import BrokerUnavailable
 
 _KEPT_NOTE = "Its commits and publications are kept, and a replay runs it all again."
@@ -49,8 +50,12 @@ class NotAcknowledged(DomainError):
 class Surroundings:
     """What a call needs of its process. This base class is that of a test, which has no broker."""
 
-    def attending(self, watch: Watch) -> AbstractContextManager[None]:
+    def attending(self, watch: Watch, running: RunningCommand) -> AbstractContextManager[None]:
         """Keep the process alive while a block takes long."""
+        return nullcontext()
+
+    def using_broker(self) -> AbstractContextManager[object]:
+        """Let the main thread serve the broker during a block, while lanes may be in calls."""
         return nullcontext()
 
     def has_our_names(self, host: VirtualHost) -> bool:

@@ -17,6 +17,7 @@ from uuid import UUID
 
 from domain.exceptions import DomainError
 from domain.messages import CommandAccepted
+from persistence.application import count_connections
 from persistence.batches.batch import Batch
 from persistence.batches.service_batch import ServiceBatch
 from persistence.engine import errors
@@ -27,6 +28,7 @@ from persistence.inbox.results import RETRYING, CommandResult
 from persistence.outbox.publications import WORK_QUEUES, EncodedPublication
 from persistence.waiting.kinds import Reason
 from worker.amqp.interception import intercepting
+from worker.component import Component
 from worker.definition.callback import Callback
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import decisions
@@ -35,13 +37,14 @@ from worker.processing.decisions import Decision, FailAttempt, Reject, Wait
 from worker.processing.decoding import DecodedMessage
 from worker.processing.failing import record_rejection
 from worker.processing.failure_texts import error_summary_without_message
+from worker.processing.job_queue import JobQueue
+from worker.processing.lanes import Lanes, Round
 from worker.processing.locks.lock_policy import FIRST_LOCK_WAIT_SECONDS
 from worker.processing.log_lines import FailureLog, command_log_line, pointers_to_error
 from worker.processing.recorder import Recorder
 from worker.processing.running import Runner
-from worker.processing.sorting import Job, Sorted
+from worker.processing.sorting import ServiceJob, Sorted
 from worker.processing.transaction import (
-    MAX_FAILURES_PER_BATCH,
     BatchResult,
     RecordOnly,
     RunHandlers,
@@ -54,73 +57,79 @@ from worker.runtime.logs.logger import log
 from worker.runtime.logs.standard_logging import running_command
 
 
-def run_jobs(shared: Shared, mode: RunHandlers, sorted_batch: Sorted) -> BatchResult:
+def run_jobs(shared: Shared, lanes: Lanes, mode: RunHandlers, sorted_batch: Sorted) -> BatchResult:
     """Run the jobs of a batch, as far as its limits allow, and return the result of all of it.
 
     Raises:
         PersistenceError: The database has failed before any command was settled.
     """
-    runner = JobRunner(shared, mode, sorted_batch.reader, is_backlog=len(sorted_batch.jobs) > 1)
-    results = [sorted_batch.result]
-    left = {job.position: job.item for job in sorted_batch.jobs} | sorted_batch.later
-    blocked_keys: set[UUID] = set()
-    deadline = monotonic() + shared.max_seconds
-    with showing_commands(shared.component, shared.activity, list(left.values())):
-        for job in sorted_batch.jobs:
-            if job.key in blocked_keys:  # The next batch sorts it anew.
-                continue
-            shared.heartbeat()
-            shared.activity.begin_command(job.item.command_id)
-            try:
-                result = runner.run(job)
-            except PersistenceError as error:
-                if not any(results):
-                    raise
-                # The others must be acknowledged first. The next batch meets a lasting error again.
-                log.warning("a batch ends early", error=str(error))
-                break
-            results.append(result)
-            del left[job.position]
-            if not result or result.counts[RETRYING]:
-                blocked_keys.add(job.key)
-            if monotonic() > deadline or len(shared.unreported_errors) >= MAX_FAILURES_PER_BATCH:
-                break
-    runner.advance_wait_lists()
-    return _combine(results, [left[position] for position in sorted(left)])
+    jobs = sorted_batch.jobs
+    runs = _ServiceRuns(mode, sorted_batch.reader, is_backlog=len(jobs) > 1)
+    lane_count = _count_lanes(lanes, jobs) if mode.lock_policy.suits_lanes else 1
+    round_ = Round(shared, JobQueue(jobs), runs)
+    lanes.run(round_.work, lane_count)
+    runs.advance_wait_lists(shared.component)
+    result = round_.result(sorted_batch.result, sorted_batch.later)
+    return replace(result, waited_seconds=result.waited_seconds / lane_count)
 
 
-def _combine(results: Sequence[BatchResult], unfinished: Sequence[DecodedMessage]) -> BatchResult:
-    return replace(
-        results[0],
-        settled=[each for result in results for each in result.settled],
-        unfinished=unfinished,
-        skipped_rows=[each for result in results for each in result.skipped_rows],
-        next_due_at=min(filter(None, (result.next_due_at for result in results)), default=None),
-        met_long_lock=any(result.met_long_lock for result in results),
-        waited_seconds=sum(result.waited_seconds for result in results),
-    )
+def _count_lanes(lanes: Lanes, jobs: Sequence[ServiceJob]) -> int:
+    if lanes.count == 1 or not jobs:
+        return 1
+    services = {job.service.name: job.service for job in jobs}
+    limits = [count_connections(service.database) for service in services.values()]
+    return int(min(lanes.count, len({job.key for job in jobs}), *limits))
 
 
-class JobRunner:
-    """Runs the jobs of one batch. It keeps nothing of a running job, so threads can share it.
+class _ServiceRuns:
+    """The runs of one batch, of which each is one job.
 
-    Args:
-        shared: What outlives the batch.
+    Attributes:
         mode: What is done with the commands.
         reader: The transaction that has sorted them.
         is_backlog: Whether there are several. Their commits then send no NOTIFY.
+        long_holders: The transactions whose locks have outlasted a wait.
+        shortened_lists: The keys of the wait lists that jobs have left.
     """
 
-    def __init__(self, shared: Shared, mode: RunHandlers, reader: Batch, is_backlog: bool) -> None:
+    def __init__(self, mode: RunHandlers, reader: Batch, is_backlog: bool) -> None:
+        self.mode = mode
+        self.reader = reader
+        self.is_backlog = is_backlog
+        self.long_holders: set[str] = set()
+        self.shortened_lists: set[UUID] = set()
+
+    def apply(self, shared: Shared, run: Sequence[ServiceJob]) -> BatchResult:
+        (job,) = run
+        with showing_commands(shared, [job.item]):
+            shared.running.begin(job.item.command_id)
+            return JobRunner(shared, self).run(job)
+
+    def frees_keys(self, result: BatchResult) -> bool:
+        """Tell whether a job has ended. Otherwise the next batch sorts the rest of its key anew."""
+        return bool(result) and result.settled[0][1] != RETRYING
+
+    def advance_wait_lists(self, component: Component) -> None:
+        """Make the next command due in each list that a job has left."""
+        if not self.shortened_lists:
+            return
+        # The scheduler's sweep finds them otherwise, as it does after a crash.
+        with suppress(PersistenceError), component.open_batch() as batch:
+            batch.waiting.shortened_lists.update(self.shortened_lists)
+            batch.commit()
+
+
+class JobRunner:
+    """Runs one job, in the current thread."""
+
+    def __init__(self, shared: Shared, runs: _ServiceRuns) -> None:
         self._shared = shared
         self._component = shared.component
-        self._mode = mode
-        self._reader = reader
-        self._is_backlog = is_backlog
-        self._long_holders: set[str] = set()
-        self._shortened_lists: set[UUID] = set()
+        self._runs = runs
+        self._mode = runs.mode
+        self._reader = runs.reader
 
-    def run(self, job: Job) -> BatchResult:
+    def run(self, job: ServiceJob) -> BatchResult:
         """Apply a job, or record why it was not applied. May raise `PersistenceError`."""
         item = job.item
         busy_row = self._mode.lock_policy.busy_row
@@ -129,7 +138,7 @@ class JobRunner:
         elif busy_row and busy_row.list_key == job.key:
             watch = Watch(busy_row.wait_seconds)
         else:
-            watch = Watch(FIRST_LOCK_WAIT_SECONDS, self._long_holders)
+            watch = Watch(FIRST_LOCK_WAIT_SECONDS, self._runs.long_holders)
         started_at = monotonic()
         try:
             with (
@@ -146,18 +155,9 @@ class JobRunner:
         self._shared.spoilt_command_ids.discard(item.command_id)
         return result
 
-    def advance_wait_lists(self) -> None:
-        """Make the next command due in each list that a job has left."""
-        if not self._shortened_lists:
-            return
-        # The scheduler's sweep finds them otherwise, as it does after a crash.
-        with suppress(PersistenceError), self._component.open_batch() as batch:
-            batch.waiting.shortened_lists.update(self._shortened_lists)
-            batch.commit()
-
     # Its own transaction
 
-    def _apply(self, job: Job, watch: Watch) -> BatchResult:
+    def _apply(self, job: ServiceJob, watch: Watch) -> BatchResult:
         item = job.item
         assert item.command_id is not None
         running = running_command.set((item.command_id, item.message.type))
@@ -165,6 +165,8 @@ class JobRunner:
             with self._component.open_service_batch(job.service, watch) as batch:
                 batch.take_over(self._reader, item.command_id)
                 batch.fix_time()
+                if self._runs.is_backlog:
+                    batch.leave_notifications_to_attendant()
                 if isinstance(job.service, Callback):
                     result = self._call_back(job.service, item, batch, watch)
                 else:
@@ -173,7 +175,7 @@ class JobRunner:
             running_command.reset(running)
         return BatchResult([(item, result)], next_due_at=batch.waiting.next_due_at)
 
-    def _handle(self, job: Job, batch: ServiceBatch) -> CommandResult:
+    def _handle(self, job: ServiceJob, batch: ServiceBatch) -> CommandResult:
         """Call the handler and the reactions, add our rows, commit, and call the hooks."""
         component = self._component
         item = self._without_stray_row(job.item)
@@ -195,7 +197,7 @@ class JobRunner:
         surroundings = self._shared.surroundings
         call = Call(self._component, callback, item, batch, surroundings)
         failure_log = FailureLog(self._component)
-        with surroundings.attending(watch), closing(call):
+        with surroundings.attending(watch, self._shared.running), closing(call):
             with batch.hold.running():
                 with ProjectCodeGuard():
                     refusal = call.run()
@@ -240,7 +242,7 @@ class JobRunner:
         with batch.committing(self._component.database.deadline_seconds):
             if item.row and self._is_stray(item):
                 batch.waiting.delete_by_ids([item.row.id])
-            batch.write_together(deletions, notifies=not self._is_backlog)
+            batch.write_together(deletions)
 
     def _is_stray(self, item: DecodedMessage) -> bool:
         """Tell whether a waiting command is not the one that the inbox has awaited."""
@@ -275,10 +277,8 @@ class JobRunner:
     def _note_commit(
         self, item: DecodedMessage, batch: ServiceBatch, result: CommandResult
     ) -> None:
-        if self._is_backlog:
-            batch.notify_soon()
         if item.row:
-            self._shortened_lists |= batch.waiting.shortened_lists
+            self._runs.shortened_lists.update(batch.waiting.shortened_lists)
             self._shared.locked_commands.forget(item.command_id)
             self._shared.activity.crash_counts.forget([item.row.id])
         if self._mode.observer is None and log.is_enabled_for(DEBUG):
@@ -320,7 +320,7 @@ class JobRunner:
         return FailAttempt(error)
 
     def _wait_for_lock(
-        self, job: Job, lock: errors.CommandLocked, watch: Watch, seconds: float
+        self, job: ServiceJob, lock: errors.CommandLocked, watch: Watch, seconds: float
     ) -> Wait:
         item = job.item
         assert item.command_id is not None

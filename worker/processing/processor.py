@@ -1,16 +1,15 @@
 """Applies, defers or dead-letters a batch of commands in one database transaction.
 
 Begin with `Processor.apply`. The five steps are in `transaction.py`. The commands of application
-services have a transaction each, and take the way through `sorting.py` and `jobs.py`.
+services have a transaction each, and take the way through `sorting.py` and `jobs.py`. With
+`LANES`, several transactions run at once: see `lanes.py`.
 """
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
-from dataclasses import replace
 from functools import partial
 
-from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import PersistenceError
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
@@ -25,6 +24,7 @@ from worker.processing.decisions import (
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
 from worker.processing.forecasts import Admission, Forecasts
 from worker.processing.jobs import run_jobs
+from worker.processing.lanes import Lanes
 from worker.processing.locks.lock_policy import (
     SHORT_LOCK_TIMEOUT_SECONDS,
     WAIT_FOR_LOCKS,
@@ -33,13 +33,15 @@ from worker.processing.locks.lock_policy import (
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
-from worker.processing.sorting import count_until_random_id, cut_batch, sort
+from worker.processing.runs import apply_in_one_thread, apply_with_lanes, are_worth_lanes
+from worker.processing.sorting import count_within_random_ids, cut_batch, sort
 from worker.processing.transaction import (
     BatchResult,
     DryRun,
     RecordOnly,
     RunHandlers,
     Shared,
+    create_catalogue,
     run_transaction,
     showing_commands,
 )
@@ -59,6 +61,7 @@ class Processor:
         activity: Where other threads see what the process is doing.
         heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
         surroundings: What the calls of callbacks need of the process.
+        lane_count: How many transactions may run at once.
 
     Attributes:
         locked_commands: What is known of the commands that wait for locks.
@@ -72,6 +75,7 @@ class Processor:
         activity: Activity | None = None,
         heartbeat: Heartbeat = noop_heartbeat,
         surroundings: Surroundings | None = None,
+        lane_count: int = 1,
     ) -> None:
         self._component = component
         self._settings = component.settings
@@ -80,36 +84,47 @@ class Processor:
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self.locked_commands = LockedCommands(component.settings.database_deadline / 3)
         self.unreported_errors = deque[FailedAttempt]()
-        dto_classes = {mapping.dto for mapping in component.definition.mappings}
         self._shared = Shared(
             component,
             self._activity,
+            self._activity.main,
             heartbeat,
             Planner(Forecasts(component)),
-            Catalogue(dto_classes, component.definition.harmless_triggers),
+            create_catalogue(component),
             self.locked_commands,
             self.unreported_errors,
             component.settings.batch_seconds,
             surroundings or Surroundings(),
         )
+        self._lanes = Lanes(self._shared, lane_count)
 
-    def open_admission(self) -> Admission | None:
+    def open_admission(
+        self, upcoming: Iterable[DecodedMessage], lock_policy: LockPolicy
+    ) -> Admission | None:
         """Begin to choose the commands of a batch. `apply` would leave any further ones."""
-        return self._shared.planner.forecasts.open_admission()
+        forecasts = self._shared.planner.forecasts
+        if self._may_use_lanes(lock_policy) and are_worth_lanes(forecasts, upcoming):
+            return None  # In lanes, one batch has many transactions.
+        return forecasts.open_admission()
+
+    def _may_use_lanes(self, lock_policy: LockPolicy) -> bool:
+        return self._lanes.count > 1 and lock_policy.suits_lanes
 
     # Operations
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
-        cut = cut_batch(self._component, batch)
+        cut = cut_batch(self._component, batch, self._lanes.count)
         mode = RunHandlers(lock_policy)
+        shared = self._shared
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
             if cut.are_of_services:
-                result = run_jobs(self._shared, mode, sort(self._shared, mode, decoded))
-                return _with_rest(result, cut.rest)
-            run = partial(run_transaction, self._shared, mode)
-            result, rest = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
-            return _with_rest(result, [*rest, *cut.rest])
+                result = run_jobs(shared, self._lanes, mode, sort(shared, mode, decoded))
+            elif self._may_use_lanes(lock_policy):
+                result = apply_with_lanes(shared, self._lanes, mode, decoded)
+            else:
+                result = apply_in_one_thread(shared, mode, decoded)
+        return result.with_rest(cut.rest)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them.
@@ -123,25 +138,23 @@ class Processor:
             wait = decisions.wait_as_suspected_poison(self._component.database.now())
             mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
-            run = partial(run_transaction, self._shared, mode)
-            result, _ = self._shared.planner.run(decoded, run)
-            return result
+            return apply_in_one_thread(self._shared, mode, decoded)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
         mode = RunHandlers(WAIT_FOR_LOCKS, decisions.decide_ahead_of_list, observer)
         if cut_batch(self._component, [item]).are_of_services:
-            return run_jobs(self._shared, mode, sort(self._shared, mode, [item]))
+            return run_jobs(self._shared, self._lanes, mode, sort(self._shared, mode, [item]))
         # Without savepoints, the handler might have to run a second time.
         return run_transaction(self._shared, mode, [item], Plan(1, Savepoints.FULL))
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
         decide = partial(decisions.decide_deferred, wait=wait)
-        count = count_until_random_id(batch)
+        count = count_within_random_ids(batch, self._lanes.count)
         with self._counting_crashes(batch[:count]) as decoded:
             result = run_transaction(self._shared, RecordOnly(decide), decoded)
-        return _with_rest(result, batch[count:])
+        return result.with_rest(batch[count:])
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
@@ -195,7 +208,7 @@ class Processor:
 
     def _decode_rows(self, batch: MessageBatch) -> MessageBatch:
         # The watchdog names the command if its class hangs.
-        with showing_commands(self._component, self._activity, batch):
+        with showing_commands(self._shared, batch):
             return [self._decode_row(item) for item in batch]
 
     def _decode_row(self, item: DecodedMessage) -> DecodedMessage:
@@ -204,9 +217,5 @@ class Processor:
         if is_given_up or not isinstance(item.error, NotDecoded):
             return item
         self._heartbeat()
-        self._activity.begin_command(item.command_id)
+        self._activity.main.begin(item.command_id)
         return self._decoder.finish_decoding(item)
-
-
-def _with_rest(result: BatchResult, rest: MessageBatch) -> BatchResult:
-    return replace(result, unfinished=[*result.unfinished, *rest]) if rest else result

@@ -4,6 +4,7 @@ One query reads the inbox and the wait lists for all their commands. Those that 
 settled together. The others become the jobs of `jobs.py`.
 """
 
+from dataclasses import dataclass
 from typing import NamedTuple
 from uuid import UUID
 
@@ -11,9 +12,11 @@ from persistence.batches.batch import Batch
 from persistence.waiting.kinds import Reason
 from worker.component import Component
 from worker.definition.service import Service
+from worker.processing.builtin import is_builtin
 from worker.processing.decisions import Decision, Duplicate, Run, Wait
 from worker.processing.decoding import DecodedMessage, MessageBatch, aggregate_of_message_type
 from worker.processing.event_repeats import delete_letters_of_repeats
+from worker.processing.job_queue import Job
 from worker.processing.log_lines import FailureLog
 from worker.processing.transaction import (
     BatchResult,
@@ -37,16 +40,10 @@ class Cut(NamedTuple):
     rest: MessageBatch
 
 
-class Job(NamedTuple):
-    """A command whose handler is to run.
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ServiceJob(Job):
+    """A command whose handler is to run. Its only key is `key`, that of its wait list."""
 
-    Attributes:
-        position: Its place in its batch.
-        key: That of its wait list. Jobs with one key run in their order.
-    """
-
-    position: int
-    item: DecodedMessage
     service: Service
     key: UUID
     expected_version: int | None
@@ -58,40 +55,58 @@ class Sorted(NamedTuple):
     Attributes:
         result: That of the commands which have needed no handler.
         jobs: The commands that need one.
-        later: Those that the next batch must sort, by their positions.
+        later: Those that the next batch must sort.
         reader: The transaction, which has ended, with the inbox entries that it has read.
     """
 
     result: BatchResult
-    jobs: list[Job]
-    later: dict[int, DecodedMessage]
+    jobs: list[ServiceJob]
+    later: list[Job]
     reader: Batch
 
 
-def cut_batch(component: Component, batch: MessageBatch) -> Cut:
-    """Take the leading commands of one kind, without decoding any."""
-    count = count_until_random_id(batch)
+def cut_batch(component: Component, batch: MessageBatch, lane_count: int = 1) -> Cut:
+    """Take the commands of the first one's kind, without decoding any.
+
+    With lanes, they may pass those of the other kind that have other keys and ids.
+    """
+    count = count_within_random_ids(batch, lane_count)
+    if not component.definition.services:
+        return Cut(batch[:count], False, batch[count:])
     are_of_services = None
-    for position, item in enumerate(batch[:count] if component.definition.services else ()):
-        if item.is_event:  # It is ignored, so it fits both kinds.
-            continue
-        is_of_service = isinstance(_entry_of(component, item), Service)
-        if are_of_services not in (None, is_of_service):
-            count = position
-            break
-        are_of_services = is_of_service
-    return Cut(batch[:count], bool(are_of_services), batch[count:])
+    taken: list[DecodedMessage] = []
+    passed: list[DecodedMessage] = []
+    passed_keys: set[UUID | None] = set()
+    for item in batch[:count]:
+        if not item.is_event:  # That is ignored, so it fits both kinds.
+            is_of_service = isinstance(entry_of(component, item), Service)
+            are_of_services = is_of_service if are_of_services is None else are_of_services
+            is_of_other_kind = is_of_service != are_of_services
+            if is_of_other_kind or passed:
+                keys = {item.command_id, wait_list_key(component, item)}
+                if lane_count == 1 or is_builtin(item):  # That may concern any key.
+                    break
+                if is_of_other_kind:
+                    passed.append(item)
+                    passed_keys |= keys
+                    continue
+                if keys & passed_keys:
+                    break
+        taken.append(item)
+    return Cut(taken, bool(are_of_services), [*passed, *batch[len(taken) + len(passed) :]])
 
 
-def count_until_random_id(batch: MessageBatch) -> int:
-    """Count the commands up to the first with `NO_ID`. A kill doubles all such of a batch."""
+def count_within_random_ids(batch: MessageBatch, limit: int) -> int:
+    """Count the commands until so many have `NO_ID`. A kill doubles all such of a batch."""
     for position, item in enumerate(batch):
         if item.has_random_id and not item.is_event:
-            return position + 1
+            limit -= 1
+            if limit == 0:
+                return position + 1
     return len(batch)
 
 
-def _entry_of(component: Component, item: DecodedMessage) -> object:
+def entry_of(component: Component, item: DecodedMessage) -> object:
     if item.command is None:
         return aggregate_of_message_type(component, item.message)
     return component.aggregate_for(item.command)
@@ -114,8 +129,8 @@ class _Sorting(BatchTransaction):
 
     def __init__(self, shared: Shared, batch: Batch, mode: RecordOnly) -> None:
         super().__init__(shared, batch, mode)
-        self.jobs: list[Job] = []
-        self.later: dict[int, DecodedMessage] = {}
+        self.jobs: list[ServiceJob] = []
+        self.later: list[Job] = []
 
     def settle(self, read: Read) -> Settled:
         failure_log = FailureLog(self._component)
@@ -125,7 +140,7 @@ class _Sorting(BatchTransaction):
         job_keys: set[UUID | None] = set()
         for position, item in enumerate(read.items):
             if item.command_id in job_ids:  # The next batch finds it in the inbox.
-                self.later[position] = item
+                self._leave([item], position)
                 continue
             entry, decision = self._decide(item, read)
             key = wait_list_key(self._component, item)
@@ -134,7 +149,7 @@ class _Sorting(BatchTransaction):
                 job_ids.add(item.command_id)
                 job_keys.add(key)
             elif key in job_keys and _has_order(decision):
-                self.later |= enumerate(read.items[position:], position)
+                self._leave(read.items[position:], position)
                 break
             else:
                 with command_span(self._component, item), self._sentry_scope(item):
@@ -146,11 +161,24 @@ class _Sorting(BatchTransaction):
         result = build_result(read, settlement, settled, unfinished=())
         return Settled(result, settlement, failure_log, read.locked.locked_at)
 
-    def _create_job(self, position: int, item: DecodedMessage, key: UUID | None, run: Run) -> Job:
+    def _leave(self, items: MessageBatch, first_position: int) -> None:
+        for position, item in enumerate(items, first_position):
+            self.later.append(Job(position=position, item=item, keys=frozenset()))
+
+    def _create_job(
+        self, position: int, item: DecodedMessage, key: UUID | None, run: Run
+    ) -> ServiceJob:
         service = self._component.aggregate_for(item.command)
         assert isinstance(service, Service)
         assert key is not None
-        return Job(position, item, service, key, run.expected_version)
+        return ServiceJob(
+            position=position,
+            item=item,
+            keys=frozenset([key]),
+            service=service,
+            key=key,
+            expected_version=run.expected_version,
+        )
 
 
 def _has_order(decision: Decision) -> bool:

@@ -30,6 +30,7 @@ from worker.processing.decisions import (
     BatchContext,
     Decide,
     Decision,
+    Run,
     decide_command,
 )
 from worker.processing.decoding import DecodedMessage, MessageBatch
@@ -49,7 +50,7 @@ from worker.processing.segmenting import Segmenter
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.processing.waiting import Waits
-from worker.runtime.activity import Activity, CommandDetails
+from worker.runtime.activity import Activity, CommandDetails, RunningCommand
 from worker.runtime.logs.error_records import FailedAttempt
 from worker.runtime.logs.logger import log
 from worker.runtime.sentry import CommandScopes
@@ -70,6 +71,7 @@ class BatchResult:
         settled: The commands that need no further step now, each with its result. They have ended,
             or are stored to wait. Their messages can be acknowledged.
         unfinished: The commands that a later transaction must settle.
+        failed: Those of them that have met an error of the database. Each needs a batch of its own.
         skipped_rows: The waiting commands that were skipped because others have locked their rows.
         blocked_duplicates: Messages that were skipped because they ask for the outcome of a
             waiting command whose row others have locked.
@@ -83,6 +85,7 @@ class BatchResult:
 
     settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
     unfinished: MessageBatch = ()
+    failed: MessageBatch = ()
     skipped_rows: MessageBatch = ()
     blocked_duplicates: MessageBatch = ()
     joined_ready_lists: Counter[UUID] = field(default_factory=Counter)
@@ -98,6 +101,10 @@ class BatchResult:
     def counts(self) -> Counter[str]:
         """The number of settled commands for each result."""
         return Counter([result for _, result in self.settled])
+
+    def with_rest(self, rest: MessageBatch) -> BatchResult:
+        """Add further commands to the unfinished ones."""
+        return replace(self, unfinished=[*self.unfinished, *rest]) if rest else self
 
 
 @dataclass(frozen=True)
@@ -143,16 +150,21 @@ Mode = RunHandlers | RecordOnly
 class Shared:
     """What all transactions of a `Processor` share. That class describes most of it.
 
+    A lane has a copy, with its own `running`, `heartbeat`, `catalogue` and `sentry_scopes`.
+
     Attributes:
+        running: Where other threads see the command of this one.
         planner: Knows and learns which shortcuts are safe.
         catalogue: The facts about tables that proofs use.
         max_seconds: After this time, a batch begins no further command.
         spoilt_command_ids: The commands of application services whose connection has failed once.
         surroundings: What the calls of callbacks need of the process.
+        lane_count: How many transactions may be running now, with this one.
     """
 
     component: Component
     activity: Activity
+    running: RunningCommand
     heartbeat: Heartbeat
     planner: Planner
     catalogue: Catalogue
@@ -162,6 +174,12 @@ class Shared:
     surroundings: Surroundings = field(default_factory=Surroundings)
     sentry_scopes: CommandScopes = field(default_factory=CommandScopes)
     spoilt_command_ids: set[UUID | None] = field(default_factory=set)
+    lane_count: int = 1
+
+
+def create_catalogue(component: Component) -> Catalogue:
+    dto_classes = {mapping.dto for mapping in component.definition.mappings}
+    return Catalogue(dto_classes, component.definition.harmless_triggers)
 
 
 class Locked(NamedTuple):
@@ -210,6 +228,8 @@ def run_transaction(
 ) -> BatchResult:
     """Settle commands in one transaction of our own connection. Raises `PersistenceError`."""
     with shared.component.open_batch(shared.heartbeat) as batch:
+        if shared.lane_count > 1:
+            batch.leave_notifications_to_attendant()
         transaction = BatchTransaction(shared, batch, mode, plan)
         with transaction.watching(items):
             locked = transaction.lock(items)
@@ -237,9 +257,10 @@ class BatchTransaction:
         self._plan = plan
         self._observer = mode.observer
         self._logs_commands = mode.observer is None and log.is_enabled_for(DEBUG)
-        self._meter = LoadMeter(
-            has_limit=plan.size > 1 and shared.planner.forecasts.max_aggregates > 1
-        )
+        may_take_fewer = plan.size > 1 and shared.planner.forecasts.max_aggregates > 1
+        is_in_lane = shared.lane_count > 1
+        self._meter = LoadMeter(has_limit=may_take_fewer or is_in_lane, share=1 / shared.lane_count)
+        self._times_handlers = shared.component.lane_count > 1
         self._segmenter: Segmenter | None = None
 
     @contextmanager
@@ -333,14 +354,17 @@ class BatchTransaction:
         settlement = self._create_settlement(read, failure_log)
         segmenter = self._segmenter = self._divide(read)
         settled = []
-        with showing_commands(self._component, self._shared.activity, read.items):
+        with showing_commands(self._shared, read.items):
             for position, item in enumerate(self._within_limits(read, failure_log)):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
                 # Outside the proof, to which a new scope would be a changed context variable.
                 with command_span(self._component, item), self._sentry_scope(item):
                     entry, decision = self._decide(item, read)
+                    started_at = monotonic()
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
+                    if self._times_handlers and isinstance(decision, Run):
+                        self._shared.planner.forecasts.note_time(item, monotonic() - started_at)
                 if segmenter:
                     segmenter.end_command(position)
                 settled.append((item, result))
@@ -453,7 +477,7 @@ class BatchTransaction:
         deadline = monotonic() + shared.max_seconds
         for item in read.items:
             shared.heartbeat()
-            shared.activity.begin_command(item.command_id)
+            shared.running.begin(item.command_id)
             yield item
             if monotonic() > deadline or len(failure_log.errors) >= MAX_FAILURES_PER_BATCH:
                 return
@@ -626,13 +650,12 @@ def command_span(component: Component, item: DecodedMessage) -> AbstractContextM
     return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
 
-def showing_commands(
-    component: Component, activity: Activity, batch: MessageBatch
-) -> AbstractContextManager[None]:
+def showing_commands(shared: Shared, batch: MessageBatch) -> AbstractContextManager[None]:
     """Let other threads describe the command of a batch that is running in the block."""
+    component = shared.component
 
     def describe() -> CommandDetails:
-        command_id = activity.command
+        command_id = shared.running.command_id
         item = next((each for each in batch if each.command_id == command_id), None)
         if item is None:
             return CommandDetails()
@@ -642,4 +665,4 @@ def showing_commands(
             return CommandDetails(item.message.type)
         return CommandDetails(item.message.type, owner.name, str(aggregate_id))
 
-    return activity.running_commands(describe)
+    return shared.running.showing(describe)

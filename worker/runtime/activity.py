@@ -1,8 +1,10 @@
-"""Shares the main thread's current work with the threads that monitor it."""
+"""Shares the current work of the main thread and of the lanes with the threads that monitor it."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from math import inf
+from threading import Thread, main_thread
 from time import monotonic
 from typing import Any, NamedTuple, Protocol
 from uuid import UUID, uuid4
@@ -30,6 +32,50 @@ class CommandDetails(NamedTuple):
     aggregate_id: str | None = None
 
 
+@dataclass(eq=False)
+class RunningCommand:
+    """The command that one thread is running: the main thread, or a lane.
+
+    Attributes:
+        thread: That thread.
+        command_id: The command whose handler is running, if any.
+        describe: Describes that command.
+        silent_since: The time of `monotonic` of a lane's last sign of life; infinite if it is idle.
+        busy_seconds: The time of all runs that a lane has ended.
+    """
+
+    thread: Thread = field(default_factory=main_thread)
+    command_id: UUID | None = None
+    describe: Callable[[], CommandDetails] = CommandDetails
+    silent_since: float = inf
+    busy_seconds: float = 0.0
+
+    @contextmanager
+    def showing(self, describe: Callable[[], CommandDetails]) -> Iterator[None]:
+        """Let other threads see the command that was begun last in the block, and describe it."""
+        self.describe = describe
+        try:
+            yield
+        finally:
+            self.command_id = None
+            self.describe = CommandDetails
+
+    def begin(self, command_id: UUID | None) -> None:
+        self.command_id = command_id
+
+    @contextmanager
+    def being_busy(self) -> Iterator[None]:
+        began_at = self.silent_since = monotonic()
+        try:
+            yield
+        finally:
+            self.silent_since = inf
+            self.busy_seconds += monotonic() - began_at
+
+    def note_life(self) -> None:
+        self.silent_since = monotonic()
+
+
 class HeldDeliveries(Protocol):
     """A view of a queue subscription's unacknowledged deliveries that other threads may read."""
 
@@ -52,12 +98,12 @@ class Activity:
     held_tasks: int = 0  # the tasks that are running, or whose results are not recorded yet
     last_batch_at: float = 0.0  # monotonic time
     busy_seconds: float = 0.0  # wall-clock time spent on batches since the start
-    cpu_seconds: float = 0.0  # the main thread's CPU time in those batches
-    command: UUID | None = None  # the command whose handler is running
+    cpu_seconds: float = 0.0  # the CPU time of the process in those batches
+    main: RunningCommand = field(default_factory=RunningCommand)
+    lanes: tuple[RunningCommand, ...] = ()
     # Commands whose handlers hung before.
     previously_hung_commands: set[UUID] = field(default_factory=set)
     handler_timeouts: dict[UUID, HandlerTimeouts] = field(default_factory=dict)
-    describe_command: Callable[[], CommandDetails] = CommandDetails  # describes `command`
     # The start and the end of each period in which commands waited for a lock, in monotonic time.
     lock_wait_periods: tuple[tuple[float, float], ...] = ()
     call_blocked_seconds: float = 0.0  # for which a callback has been waiting for a lock
@@ -65,6 +111,20 @@ class Activity:
     _is_report_requested: bool = False
     _build_subscription_report: Callable[[], SubscriptionReport] | None = None
     _build_task_reports: Callable[[], AttemptReports] = dict
+
+    @property
+    def running(self) -> RunningCommand:
+        """That of the lane which has been silent longest, or else that of the main thread."""
+        busy_lanes = [lane for lane in self.lanes if lane.silent_since < inf]
+        return min(busy_lanes, key=lambda lane: lane.silent_since, default=self.main)
+
+    @property
+    def lane_seconds(self) -> float:
+        """The time that all lanes together have spent on runs."""
+        return sum(lane.busy_seconds for lane in self.lanes)
+
+    def add_lane(self, lane: RunningCommand) -> None:
+        self.lanes += (lane,)
 
     def request_report(self) -> None:
         """Have the status of the process stored soon, and not only at the next interval."""
@@ -119,19 +179,6 @@ class Activity:
         self.last_batch_at = monotonic()
         self.busy_seconds += seconds
         self.cpu_seconds += cpu_seconds
-
-    @contextmanager
-    def running_commands(self, describe: Callable[[], CommandDetails]) -> Iterator[None]:
-        """Let other threads see the command that was begun last in the block, and describe it."""
-        self.describe_command = describe
-        try:
-            yield
-        finally:
-            self.command = None
-            self.describe_command = CommandDetails
-
-    def begin_command(self, command_id: UUID | None) -> None:
-        self.command = command_id
 
     def note_lock_wait(self, started_at: float) -> None:
         """Record that a batch, which began at this monotonic time, left commands at a lock."""

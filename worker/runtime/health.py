@@ -187,7 +187,7 @@ class Health:
             states[ProcessState.ACTIVE] = 0.0
         blocked_seconds = monotonic() - self.last_tick_at
         if self.is_serving and blocked_seconds > MAIN_LOOP_STUCK_AFTER_SECONDS:
-            if command_id := self.activity.command:
+            if command_id := self.activity.running.command_id:
                 states[stuck_in_command(command_id)] = blocked_seconds
             else:
                 states[ProcessState.BLOCKED] = blocked_seconds
@@ -208,9 +208,11 @@ class Health:
     def why_not_live(self) -> str | None:
         """Return the reason why the liveness check fails, or None if the main loop is running."""
         blocked_seconds = monotonic() - self.last_tick_at
-        if blocked_seconds > self._heartbeat_seconds:
-            return f"the main loop has been blocked for {blocked_seconds:.0f} s"
-        return None
+        if blocked_seconds <= self._heartbeat_seconds:
+            return None
+        running = self.activity.running
+        cause = "" if running is self.activity.main else f", by {running.thread.name}"
+        return f"the main loop has been blocked for {blocked_seconds:.0f} s{cause}"
 
     def why_not_ready(self) -> str | None:
         """Return the reasons why the readiness check fails, one on each line, or None if ready."""

@@ -24,7 +24,7 @@ from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 from worker.runtime.release import project_release, release
-from worker.runtime.stack_dumps import format_main_thread_stack
+from worker.runtime.stack_dumps import format_stack_of
 
 PROCESS_STATE_POLL_SECONDS = 0.5
 MIN_STATE_SECONDS_FOR_HISTORY = 2.0  # Shorter states are left out of the history.
@@ -111,10 +111,10 @@ class Presence(Thread):
         self._stop_requested.set()
         self.join(FINAL_WRITE_WAIT_SECONDS)
 
-    def note_hung_command(self, command: UUID) -> None:
+    def note_hung_command(self, command: UUID, thread: Thread) -> None:
         """Record the command whose handler hangs, before the process is terminated."""
         process_id = self._activity.process_id
-        stack = format_main_thread_stack()
+        stack = format_stack_of(thread)
         self._write_before_exit(
             lambda: record_hung_command(
                 self._database, self._component_name, process_id, command, stack
@@ -166,8 +166,9 @@ class Presence(Thread):
             if end - start > MIN_STATE_SECONDS_FOR_HISTORY
         ]
         has_problem = bool(self._state_start_times.keys() - {ProcessState.ACTIVE})
-        command = self._activity.command if has_problem else None
-        details = self._activity.describe_command() if command else CommandDetails()
+        running = self._activity.running
+        command = running.command_id if has_problem else None
+        details = running.describe() if command else CommandDetails()
         status = ProcessStatusReport(
             *self._process_identity,
             version,

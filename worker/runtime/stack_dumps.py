@@ -12,17 +12,16 @@ from worker.runtime.logs.output import open_nonblocking_stderr
 MAX_STORED_STACK_CHARACTERS = 8000
 
 
-def format_main_thread_stack() -> str:
-    """Return the innermost part of the main thread's stack, without secrets."""
-    frame = sys._current_frames()[threading.main_thread().ident or 0]
+def format_stack_of(thread: threading.Thread) -> str:
+    """Return the innermost part of a thread's stack, without secrets."""
+    frame = sys._current_frames()[thread.ident or 0]
     return mask_secrets("".join(traceback.format_stack(frame)))[-MAX_STORED_STACK_CHARACTERS:]
 
 
-def format_thread_stacks() -> str:
-    """Return the stack traces of all threads but the calling one, the main thread first."""
+def format_thread_stacks(first: threading.Thread) -> str:
+    """Return the stack traces of all threads but the calling one."""
     frames = sys._current_frames()
-    main_thread = threading.main_thread()
-    threads = sorted(threading.enumerate(), key=lambda thread: thread is not main_thread)
+    threads = sorted(threading.enumerate(), key=lambda thread: thread is not first)
     return "\n".join(
         f"{thread.name}:\n{''.join(traceback.format_stack(frames[thread.ident]))}"
         for thread in threads

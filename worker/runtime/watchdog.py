@@ -104,7 +104,8 @@ class Watchdog:
 
     def _exit_if_main_loop_hangs(self, now: float) -> None:
         activity = self.health.activity
-        command_id = activity.command
+        running = activity.running
+        command_id = running.command_id
         if command_id in activity.previously_hung_commands:
             timeout_seconds = min(REPEATED_HANG_TIMEOUT_SECONDS, self.hang_timeout_seconds)
         elif self.health.is_serving:
@@ -118,8 +119,8 @@ class Watchdog:
             "the main loop has timed out; exiting",
             command=command_id and str(command_id),
             silent=round(blocked_seconds),
-            stacks=format_thread_stacks(),
+            stacks=format_thread_stacks(first=running.thread),
         )
         if command_id:
-            self.presence.note_hung_command(command_id)
+            self.presence.note_hung_command(command_id, running.thread)
         exit_immediately(HUNG_EXIT_CODE)

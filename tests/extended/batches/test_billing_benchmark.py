@@ -17,9 +17,14 @@ def test_the_six_commands_are_evenly_mixed_and_one_in_fifty_changes_nothing():
     assert sum(not (each.cents or each.text) for each in commands) == 12
 
 
+@pytest.mark.parametrize("lanes", ["1", "8"])
 @pytest.mark.parametrize("module", [AGGREGATE, SERVICE])
-def test_both_forms_have_the_effects_that_the_check_expects(make_system, postgresql_copies, module):
-    system = make_system(postgresql_copies().url, AGGREGATES=module)
+def test_both_forms_have_the_effects_that_the_check_expects(
+    make_system, postgresql_copies, module, lanes
+):
+    system = make_system(
+        postgresql_copies().url, AGGREGATES=module, BENCH_LANES=lanes, BATCH_SIZE="40"
+    )
     workload = billing_workload(120)
     create_tables(system.database_url, workload.entities)
     sender = system.sender()

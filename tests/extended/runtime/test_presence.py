@@ -3,7 +3,7 @@
 import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from threading import Event
+from threading import Event, main_thread
 from time import monotonic
 from types import SimpleNamespace
 from uuid import UUID
@@ -128,7 +128,7 @@ def test_a_time_without_the_database_is_told_afterwards(database, begin, monkeyp
 def test_the_command_that_hangs_is_noted_at_once(database, begin):
     presence = begin()
     only(database)
-    presence.note_hung_command(COMMAND)
+    presence.note_hung_command(COMMAND, main_thread())
     assert read_hung_commands(database, "tests") == {COMMAND}
 
 
@@ -138,7 +138,9 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
     only(database)
     with locked(database), capture_logs() as logs:
         wait_for(lambda: logs, "a reason")
-        presence.note_hung_command(COMMAND)  # must return while the table is still locked
+        presence.note_hung_command(
+            COMMAND, main_thread()
+        )  # must return while the table is still locked
         wait_for(lambda: presence._logged_errors, "a reason")
     assert {log["log_level"] for log in logs} == {"debug"}
     wait_for(lambda: not presence._logged_errors, "an answer")
@@ -155,7 +157,7 @@ def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypat
         answered.set()
 
     monkeypatch.setattr(module, "record_hung_command", note)
-    presence.note_hung_command(COMMAND)
+    presence.note_hung_command(COMMAND, main_thread())
     assert not answered.is_set()
     assert asked.wait(60)
     answer.set()

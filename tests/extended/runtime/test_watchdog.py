@@ -69,10 +69,10 @@ def test_the_log_says_that_it_hung(harness):
 
 
 def test_the_command_that_hangs_is_recorded(harness):
-    harness.health.activity.command = UUID(int=7)
+    harness.health.activity.main.begin(UUID(int=7))
     with pytest.raises(Left, match=str(HUNG_EXIT_CODE)):
         harness.pass_time(61)
-    harness.presence.note_hung_command.assert_called_once_with(UUID(int=7))
+    harness.presence.note_hung_command.assert_called_once_with(UUID(int=7), threading.main_thread())
 
 
 def test_a_loop_that_turns_is_left_alone(harness):
@@ -198,7 +198,9 @@ def test_stacks_begin_with_the_main_thread(monkeypatch):
     threads = threading.enumerate()
     monkeypatch.setattr(threading, "enumerate", lambda: [thread, *threads])
     shown: list[str] = []
-    thread = threading.Thread(target=lambda: shown.append(format_thread_stacks()))
+    thread = threading.Thread(
+        target=lambda: shown.append(format_thread_stacks(threading.main_thread()))
+    )
     other = threading.Event()
     threads.insert(0, threading.Thread(target=other.wait, name="other"))
     threads[0].start()

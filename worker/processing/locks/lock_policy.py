@@ -44,6 +44,11 @@ class LockPolicy(NamedTuple):
         """Whether a lock stops all commands, so that each batch queues for it."""
         return not self.waits_for_aggregates and self.timeout is None
 
+    @property
+    def suits_lanes(self) -> bool:
+        """False if several transactions would only queue for the same lock."""
+        return not (self.busy_row or self.waits_long)
+
     def waiting_for(self, row: BusyRow) -> LockPolicy:
         """Return the policy for the commands of a busy row."""
         return self._replace(

@@ -12,6 +12,7 @@ from collections import OrderedDict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from math import inf
+from threading import RLock
 from time import monotonic
 from typing import NamedTuple
 from uuid import UUID
@@ -93,6 +94,8 @@ def may_have_changed_hands(before: Holders, now: Holders) -> bool:
 class LockedCommands:
     """Remembers the commands that wait for locks. Their rows do not tell since when, or for what.
 
+    Lanes share it. Only the main thread, between batches, takes busy rows.
+
     Args:
         max_wait_seconds: The longest wait for a lock that the deadline of statements allows.
     """
@@ -104,6 +107,7 @@ class LockedCommands:
         self._busy_rows: dict[UUID, BusyRow] = {}  # by the key of the wait list
         self._no_waits_until = -inf
         self._paid_at = -inf  # when other work will have made up for all waits in vain
+        self._mutex = RLock()  # for `_commands` and their costs
 
     def __bool__(self) -> bool:
         return bool(self._commands)
@@ -129,14 +133,15 @@ class LockedCommands:
         return delay
 
     def _note_try(self, command_id: UUID | None, cost_seconds: float) -> float:
-        now = monotonic()
-        command = self._commands.setdefault(command_id, _LockedCommand(since=now))
-        self._commands.move_to_end(command_id)
-        self._round_seconds += cost_seconds - command.cost_seconds
-        command.cost_seconds = cost_seconds
-        delay = lock_retry_delay(now - command.since, self._round_seconds)
-        command.forget_at = now + 2 * delay + FORGET_AFTER_SECONDS
-        self._forget_absent_commands(now)
+        with self._mutex:
+            now = monotonic()
+            command = self._commands.setdefault(command_id, _LockedCommand(since=now))
+            self._commands.move_to_end(command_id)
+            self._round_seconds += cost_seconds - command.cost_seconds
+            command.cost_seconds = cost_seconds
+            delay = lock_retry_delay(now - command.since, self._round_seconds)
+            command.forget_at = now + 2 * delay + FORGET_AFTER_SECONDS
+            self._forget_absent_commands(now)
         return delay
 
     def _forget_absent_commands(self, now: float) -> None:
@@ -148,8 +153,9 @@ class LockedCommands:
 
     def forget(self, command_id: UUID | None) -> None:
         """Record that a command no longer waits for a lock."""
-        if command := self._commands.pop(command_id, None):
-            self._round_seconds -= command.cost_seconds
+        with self._mutex:
+            if command := self._commands.pop(command_id, None):
+                self._round_seconds -= command.cost_seconds
 
     # Busy rows
 

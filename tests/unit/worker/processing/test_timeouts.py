@@ -1,18 +1,20 @@
 """What a consumer records about a command whose handler hangs."""
 
+from threading import main_thread
+
 from persistence.processes.reports import HandlerTimeouts
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import component
 from tests.support.messages import UPDATE, read, update
 from worker.processing.processor import Processor
 from worker.runtime.activity import Activity
-from worker.runtime.stack_dumps import format_main_thread_stack
+from worker.runtime.stack_dumps import format_stack_of
 
 
 def test_the_dead_letter_says_that_the_handler_timed_out_and_has_its_stack(sqlite):
     harness = BatchHarness(sqlite)
     received = read(UPDATE, update(harness.thing(), "blue"))
-    timeouts = HandlerTimeouts(5, format_main_thread_stack())
+    timeouts = HandlerTimeouts(5, format_stack_of(main_thread()))
     activity = Activity(handler_timeouts={received.command_id: timeouts})
     Processor(component(sqlite), activity=activity).fail([received])
     letter = harness.letter()

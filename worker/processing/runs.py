@@ -1,0 +1,137 @@
+"""Decides which commands of aggregates go to lanes, and applies each run in one transaction."""
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import islice, takewhile
+from math import ceil, inf
+
+from domain.ids import aggregate_uuid
+from persistence.batches.proof.doubts import Verdict
+from persistence.engine.errors import TooMuchLoaded
+from worker.component import Component
+from worker.processing.builtin import is_builtin
+from worker.processing.decoding import DecodedMessage, MessageBatch
+from worker.processing.forecasts import Forecasts
+from worker.processing.job_queue import Job, JobQueue
+from worker.processing.lanes import Lanes, Round, TooLargeForLane
+from worker.processing.repetition import Plan
+from worker.processing.transaction import BatchResult, RunHandlers, Shared, run_transaction
+from worker.processing.wait_lists import wait_list_key
+
+# Fewer would pay for a transaction more often. More would hold the rows that lanes share longer.
+SLOW_COMMANDS_IN_RUN = 8
+
+
+def are_worth_lanes(forecasts: Forecasts, items: Iterable[DecodedMessage]) -> bool:
+    """Tell whether several commands are slow. Others are faster in one transaction."""
+    if not forecasts.knows_slow_commands:
+        return False
+    slow = filter(forecasts.is_slow, takewhile(_may_run_in_lane, items))
+    return len(list(islice(slow, 2))) == 2
+
+
+def _may_run_in_lane(item: DecodedMessage) -> bool:
+    # A built-in command may concern any key. One with `NO_ID` must be acknowledged right after its
+    # commit, since a kill in between doubles it.
+    return not (item.has_random_id or is_builtin(item))
+
+
+def apply_with_lanes(
+    shared: Shared, lanes: Lanes, mode: RunHandlers, items: MessageBatch
+) -> BatchResult:
+    """Apply the first commands: in lanes if that pays. Raises `PersistenceError`."""
+    count = len(list(takewhile(lambda item: not _may_run_in_lane(item), items)))
+    if not are_worth_lanes(shared.planner.forecasts, items[count:]):
+        return apply_in_one_thread(shared, mode, items)
+    if count:
+        return apply_in_one_thread(shared, mode, items[:count]).with_rest(items[count:])
+    taken = list(takewhile(_may_run_in_lane, items))
+    return _apply_in_lanes(shared, lanes, mode, taken).with_rest(items[len(taken) :])
+
+
+def apply_in_one_thread(shared: Shared, mode: RunHandlers, items: MessageBatch) -> BatchResult:
+    """Apply the first commands in one transaction, which is repeated if a shortcut fails."""
+    result, rest = shared.planner.run(items, partial(_run_transaction, shared, mode))
+    return result.with_rest(rest)
+
+
+def _run_transaction(
+    shared: Shared, mode: RunHandlers, items: MessageBatch, plan: Plan
+) -> BatchResult:
+    try:
+        return run_transaction(shared, mode, items, plan)
+    except TooMuchLoaded as error:
+        if shared.lane_count > 1:  # The forecast is about the memory of the whole process.
+            raise TooLargeForLane(str(error)) from None
+        raise
+
+
+def _apply_in_lanes(
+    shared: Shared, lanes: Lanes, mode: RunHandlers, items: MessageBatch
+) -> BatchResult:
+    forecasts = shared.planner.forecasts
+    jobs = _create_jobs(shared.component, forecasts, items)
+    slow_key_count = len({job.keys for job in jobs if job.is_slow})
+    lane_count = int(min(lanes.count, slow_key_count, forecasts.max_aggregates))
+    key_count = min(len({key for job in jobs for key in job.keys}), forecasts.max_aggregates)
+    max_slow = SLOW_COMMANDS_IN_RUN if lane_count > 1 else inf
+    queue = JobQueue(jobs, ceil(key_count / max(1, lane_count)), max_slow)
+    round_ = Round(shared, queue, _AggregateRuns(mode))
+    lanes.run(round_.work, lane_count)
+    result = round_.result(BatchResult())
+    # These waits have been for many small transactions, of which fewer commands would need fewer.
+    return replace(result, waited_seconds=0.0)
+
+
+def _create_jobs(component: Component, forecasts: Forecasts, items: MessageBatch) -> list[Job]:
+    use_counts = Counter(item.command_id for item in items)
+    jobs = []
+    for position, item in enumerate(items):
+        keys = _keys_of(component, item)
+        if use_counts[item.command_id] > 1:  # The first user of an id wins.
+            keys.add(item.command_id)
+        job = Job(
+            position=position,
+            item=item,
+            keys=frozenset(keys),
+            is_slow=forecasts.is_slow(item),
+            is_alone=forecasts.commits_alone(item),
+        )
+        jobs.append(job)
+    return jobs
+
+
+def _keys_of(component: Component, item: DecodedMessage) -> set[Hashable]:
+    """Return a command's wait list, and each aggregate that it names."""
+    entry = component.aggregate_for(item.command)
+    named = entry.referenced_aggregates(item.command) if entry and item.command else ()
+    return {wait_list_key(component, item), *(aggregate_uuid(*each) for each in named)}
+
+
+class _AggregateRuns:
+    def __init__(self, mode: RunHandlers) -> None:
+        self._mode = mode
+
+    def apply(self, shared: Shared, run: Sequence[Job]) -> BatchResult:
+        return apply_in_one_thread(
+            shared, self._mode, _sharing_first(shared.planner.forecasts, run)
+        )
+
+    def frees_keys(self, result: BatchResult) -> bool:
+        return True  # Each run reads the wait lists anew.
+
+
+def _sharing_first(forecasts: Forecasts, run: Sequence[Job]) -> MessageBatch:
+    """Let commands that can share a segment pass those that run alone, unless they share a key."""
+    first: list[DecodedMessage] = []
+    later: list[DecodedMessage] = []
+    later_keys: set[Hashable] = set()
+    for job in run:
+        if forecasts.has_verdict(job.item, Verdict.RUNS_ALONE) or later_keys & job.keys:
+            later.append(job.item)
+            later_keys |= job.keys
+        else:
+            first.append(job.item)
+    return first + later
