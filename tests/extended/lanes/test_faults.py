@@ -1,0 +1,142 @@
+"""A command that fails, hangs or meets a lock in a lane harms no other."""
+
+import json
+
+import pytest
+
+from tests.support.health import get, metric
+from tests.support.lanes import KINDS, TIMEOUT_SECONDS, Steps, numbers_by_key
+from tests.support.waiting import wait_for
+from worker.runtime.watchdog import HUNG_EXIT_CODE
+from worker.tooling.dev.ports import find_free_port
+
+LONG = pytest.mark.long
+
+
+def line_of(consumer, event):
+    (line,) = [line for line in consumer.log().splitlines() if event in line]
+    return json.loads(line)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_lanes_that_deadlock_fail_no_command(system, kind):
+    steps = Steps(system, kind, MAX_ATTEMPTS="1")
+    consumer = steps.start_and_warm_up()
+    commands = [steps.step(key, "deadlock") for key in range(2)]
+    commands += [steps.step(key) for key in range(2)]
+    steps.apply(consumer, commands)
+    assert system.query("SELECT amount FROM totals") == [(2,), (2,)]
+    assert steps.numbers_by_key() == numbers_by_key(commands)
+    assert system.count("dead_letters") == 0
+    assert system.query("SELECT last_value FROM journal_id_seq")[0][0] > 3 + 4, "one ran again"
+
+
+@pytest.mark.parametrize("kind", ["aggregate", "service"])
+def test_a_command_that_the_database_refuses_is_the_only_dead_letter(system, kind):
+    steps = Steps(system, kind, MAX_ATTEMPTS="2")
+    consumer = steps.start_and_warm_up()
+    commands = [steps.step(n % 10, "refused" if n == 25 else "") for n in range(60)]
+    steps.apply(consumer, commands)
+    refused = commands.pop(25)
+    assert system.query("SELECT command_id::text FROM dead_letters") == [(refused.command_id,)]
+    assert steps.numbers_by_key() == numbers_by_key(commands)
+
+
+def test_a_locked_aggregate_delays_only_its_own_commands(system):
+    steps = Steps(system, "aggregate")
+    consumer = steps.start_and_warm_up()
+    commands = [steps.step(n % 10) for n in range(60)]
+    with system.locked_row("drivers", 4):
+        steps.send_to(consumer, commands)
+        wait_for(lambda: system.count("journal") == 54, "the other aggregates")
+    steps.wait_until_ended()
+    assert steps.numbers_by_key() == numbers_by_key(commands)
+
+
+@pytest.mark.parametrize(
+    ("kind", "action"),
+    [
+        ("aggregate", "exit"),
+        ("service", "hang"),
+        pytest.param("aggregate", "hang", marks=LONG),
+        pytest.param("service", "exit", marks=LONG),
+        pytest.param("callback", "exit", marks=LONG),
+        pytest.param("callback", "hang", marks=LONG),
+    ],
+)
+def test_a_command_that_hangs_or_ends_its_process_is_the_only_dead_letter(system, kind, action):
+    steps = Steps(system, kind, MAX_ATTEMPTS="1", PATIENCE="4")
+    consumers = [steps.start_and_warm_up()]
+    commands = [steps.step(n % 10, action if n == 25 else "") for n in range(60)]
+    steps.send_to(consumers[0], commands)
+
+    def have_ended():
+        if consumers[-1].code is not None:
+            consumers.append(steps.start())
+        return steps.count_ended() == len(steps.sent_ids)
+
+    wait_for(have_ended, "all commands", TIMEOUT_SECONDS, every=0.2)
+    fatal = commands.pop(25)
+    assert steps.numbers_by_key() == numbers_by_key(commands)
+    ((kind_of_letter, command_id),) = system.query(
+        "SELECT kind, command_id::text FROM dead_letters"
+    )
+    assert kind_of_letter == "crash"
+    assert kind == "callback" or command_id == fatal.command_id
+    if action == "hang":
+        line = line_of(consumers[0], "has timed out")
+        assert line["command"] == command_id
+        assert line["stacks"].startswith("lane ")
+        assert "in act" in line["stacks"].partition("\n\n")[0]
+        assert system.count("processes", "hung_stack NOT LIKE '%in act%'") == 0
+
+
+def test_a_callback_that_hangs_is_ended_although_another_waits_for_its_lock(system):
+    steps = Steps(system, "callback", PATIENCE="3")
+    consumer = steps.start_and_warm_up()
+    steps.send_to(consumer, [steps.step(1, "wait for the lock"), steps.step(2, "hang with a lock")])
+    assert consumer.wait(60) == HUNG_EXIT_CODE
+    waiting_id = line_of(consumer, "a callback waits for a lock")["command_id"]
+    line = line_of(consumer, "has timed out")
+    assert line["command"] not in (None, waiting_id)
+    assert "threading.Event().wait()" in line["stacks"].partition("\n\n")[0]
+
+
+def test_the_liveness_check_names_the_lane_that_hangs(system):
+    port = find_free_port()
+    amqp_url = f"{system.amqp_url}?heartbeat=4"
+    steps = Steps(system, "service", HTTP_PORT=str(port), AMQP_URL=amqp_url, PATIENCE="60")
+    consumer = steps.start_and_warm_up()
+    steps.send_to(consumer, [steps.step(1, "hang"), steps.step(2)])
+    wait_for(lambda: "s, by lane " in get(port, "/livez")[1], "the name of the lane")
+    assert get(port, "/livez")[0] == 503
+
+
+def test_the_log_says_once_that_lanes_keep_colliding(system):
+    port = find_free_port()
+    steps = Steps(system, "service", HTTP_PORT=str(port))
+    consumer = steps.start_and_warm_up()
+    steps.apply(consumer, [steps.step(key) for key in range(16)])
+    assert metric(port, "lanes") == 8
+    assert metric(port, "lane_collision_seconds_total") == 0
+    assert "lanes keep waiting" not in consumer.log()
+
+    for _ in range(2):
+        steps.apply(consumer, [steps.step(key, "hold") for key in range(16)])
+    assert consumer.log().count("lanes keep waiting") == 1
+    collision_seconds = metric(port, "lane_collision_seconds_total")
+    assert 1 < collision_seconds < metric(port, "lane_busy_seconds_total")
+    assert system.query("SELECT amount FROM totals WHERE id = 0") == [(32,)]
+
+
+def test_a_stop_that_cuts_off_the_lanes_loses_and_doubles_nothing(system):
+    steps = Steps(system, "aggregate", DRAIN_TIMEOUT="0")
+    consumer = steps.start_and_warm_up()
+    commands = [steps.step(n % 40) for n in range(1000)]
+    steps.send_to(consumer, commands)
+    wait_for(lambda: system.count("journal"), "the first runs", every=0.01)
+    assert consumer.stop() == 0
+    assert system.count("journal") < 1000
+    steps.start()
+    steps.wait_until_ended()
+    assert steps.numbers_by_key() == numbers_by_key(commands)
