@@ -569,7 +569,7 @@ processes = sa.Table(
     sa.Column("command_type", sa.Text),
     sa.Column("aggregate_type", sa.Text),
     sa.Column("aggregate_id", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    #: The main thread's stack when the handler of `hung_command` timed out.
+    #: The stack of the handler of `hung_command`, when it timed out.
     sa.Column("hung_stack", sa.Text),
     #: A task process's attempts of the last minute, and the last success of each type.
     # Releases that know no rates and pauses leave NULL.

@@ -2,7 +2,7 @@
 
 import json
 from collections import defaultdict
-from contextlib import closing
+from contextlib import closing, contextmanager
 from itertools import count
 from uuid import uuid4
 
@@ -19,6 +19,22 @@ KEY_COUNT = 50
 TIMEOUT_SECONDS = 120
 
 
+def start_consumer(system, **settings):
+    gate = str(system.folder / "gate")
+    return system.start("consume", module="tests.support.in_lanes", GATE=gate, **settings)
+
+
+@contextmanager
+def in_one_batch(system, consumer, queue):
+    """Let a consumer of `start_consumer` get all that a block sends, before its next batch."""
+    gate = system.folder / "gate"
+    gate.touch()
+    wait_for(lambda: gate.read_text() or consumer.code is not None, "a consumer that waits", 60)
+    yield
+    wait_for(lambda: system.waiting(queue) == 0, "the deliveries")
+    gate.unlink()
+
+
 class Steps:
     """Numbered commands for one kind of code. `settings` go to each consumer."""
 
@@ -27,7 +43,6 @@ class Steps:
         self.kind = kind
         self.queue = f"{system.name}-steps" if kind == "callback" else system.queue
         self.settings = {"AGGREGATES": with_lanes.__name__, "RETRY_DELAYS": "0.05", **settings}
-        self.settings["GATE"] = str(system.folder / "gate")
         self.sent_ids = set()
         self._numbers = count()
         with create_engine(system.database_url, poolclass=NullPool).begin() as connection:
@@ -60,8 +75,8 @@ class Steps:
                         sender.send_raw(content, message_id=str(uuid4()) if has_ids else None)
         self.sent_ids |= {each.command_id for each in commands}
 
-    def start(self, module="tests.support.in_lanes", **settings):
-        return self.system.start("consume", module=module, **self.settings | settings)
+    def start(self, **settings):
+        return start_consumer(self.system, **self.settings | settings)
 
     def start_and_warm_up(self, **settings):
         """Return a consumer that knows the steps of aggregates to be slow."""
@@ -76,13 +91,8 @@ class Steps:
         self.wait_until_ended()
 
     def send_to(self, consumer, commands, **options):
-        """Let a running consumer get commands in one batch."""
-        gate = self.system.folder / "gate"
-        gate.touch()
-        wait_for(lambda: gate.read_text() or consumer.code is not None, "a consumer that waits")
-        self.send(commands, **options)
-        wait_for(lambda: self.system.waiting(self.queue) == 0, "the deliveries")
-        gate.unlink()
+        with in_one_batch(self.system, consumer, self.queue):
+            self.send(commands, **options)
 
     def count_ended(self):
         return self.system.count("inbox", "status <> 'retrying'")

@@ -83,11 +83,11 @@ def test_two_that_are_active_are_wrong_where_one_should_be():
     assert bad(ACTIVE, replace(ACTIVE, silent=8)) == [], "one may have died just now"
 
 
-def test_an_active_consumer_whose_handlers_wait_while_commands_do_may_have_company():
+def test_an_active_consumer_whose_handlers_wait_while_commands_do_is_advised_lanes():
     (_, finding) = found(WAITS, STANDBY, queued=1200)
     assert (finding.state, finding.code) == ("warning", "slow-handlers")
     assert "Ready: 1,200." in finding.sentence
-    assert "SINGLE_ACTIVE_CONSUMER=false" in finding.remedy
+    assert "`LANES = 8`" in finding.remedy
 
 
 @pytest.mark.parametrize(

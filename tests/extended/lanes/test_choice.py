@@ -1,13 +1,20 @@
 """Which commands run in lanes, in how many, and what they find there."""
 
 from dataclasses import replace
+from math import inf
+from types import ModuleType
 
 import pytest
+from sqlalchemy import NullPool, StaticPool, create_engine
+from sqlalchemy.orm import scoped_session, sessionmaker
 
+from persistence.application import count_connections
 from tests.support.foreign import cancel
 from tests.support.lanes import Steps, lanes, numbers_by_key
 from tests.support.samples import command
 from tests.support.waiting import wait_for
+from worker.definition.component import read_definition
+from worker.runtime.exceptions import SettingsError
 
 MAIN = {"MainThread"}
 
@@ -132,3 +139,29 @@ def test_an_aggregate_that_exceeds_the_memory_of_a_lane_runs_in_the_main_thread(
     assert steps.threads() - MAIN
     assert steps.numbers_by_key() == numbers_by_key(commands)
     assert consumer.complaints() == 0
+
+
+@pytest.mark.parametrize("value", [0, 65, "8", True, ("left", "right")])
+def test_another_value_than_a_number_of_lanes_stops_the_start(value):
+    module = ModuleType("component")
+    vars(module).update(AGGREGATES=(), LANES=value)
+    with pytest.raises(SettingsError, match="whole number from 1 to 64"):
+        read_definition(module)
+
+
+@pytest.mark.parametrize(
+    ("options", "count"),
+    [
+        ({}, 15),
+        ({"pool_size": 2, "max_overflow": 0}, 2),
+        ({"max_overflow": -1}, inf),
+        ({"pool_size": 0}, inf),
+        ({"poolclass": NullPool}, inf),
+        ({"poolclass": StaticPool}, 1),
+    ],
+)
+def test_the_connections_of_a_pool_are_counted(options, count):
+    engine = create_engine("postgresql+psycopg://", **options)
+    assert count_connections(engine) == count
+    assert count_connections(scoped_session(sessionmaker(engine))) == count
+    assert count_connections(scoped_session(sessionmaker(engine), scopefunc=lambda: 1)) == 1

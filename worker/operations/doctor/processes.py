@@ -187,8 +187,9 @@ def _examine_single_active_consumer(
             "slow-handlers",
             f"The active consumer cannot keep up. Ready: {queued_commands:,}."
             " Its handlers spend most of their time waiting for I/O.",
-            "Move calls to other systems into tasks. Or set `SINGLE_ACTIVE_CONSUMER=false` to run"
-            " several consumers, which gives up the order of commands.",
+            "Move calls to other systems into tasks. On PostgreSQL, if commands with different keys"
+            " may run at once, declare `LANES = 8` in component.py, or raise that number. First"
+            " read docs/how-to/sizing.md#lanes.",
         )
 
 
