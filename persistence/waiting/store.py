@@ -40,6 +40,7 @@ from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
 from persistence.waiting.wait_lists import (
     make_wait_list_heads_due,
     select_keys_with_wait_list,
+    select_only_key_with_wait_list,
     wait_list_query_parameters,
 )
 
@@ -181,14 +182,17 @@ class WaitingCommandStore(InsertBuffer):
 
     def find_lists_and_read_inbox(
         self,
-        keys: Iterable[UUID],
+        keys: Collection[UUID],
         now: datetime,
         inbox: Inbox,
         command_ids: Iterable[UUID],
         ignored_row_ids: Iterable[int] = (),
     ) -> set[UUID]:
         """Return which of these keys have a wait list. The same query loads inbox entries."""
-        query = select_keys_with_wait_list(self._transaction.is_postgresql)
+        build_query = (
+            select_keys_with_wait_list if len(keys) > 1 else select_only_key_with_wait_list
+        )
+        query = build_query(self._transaction.is_postgresql)
         parameters = wait_list_query_parameters(self._component_name, keys, now)
         # No row has the id 0. With an empty list, PostgreSQL would plan the query each time.
         parameters["ignored"] = list(ignored_row_ids) or [0]

@@ -117,7 +117,22 @@ def _wait_list_keys_as_sql_table(
 @cache
 def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
     """Build a SELECT of the given aggregate ids that have waiting rows besides `ignored`."""
+    return _select_keys_with_rows(*_wait_list_keys_as_sql_table(is_postgresql))
+
+
+@cache
+def select_only_key_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
+    """Build the same SELECT for at most one id. PostgreSQL reuses its plan.
+
+    It expects 100 ids in the other. Once the table has grown a little, that plan seems far more
+    expensive than the earlier ones, and so it is made anew for each query.
+    """
     table, key = _wait_list_keys_as_sql_table(is_postgresql)
+    only = sa.select(key.label("key")).select_from(table).limit(_SQL_LITERAL_ONE).subquery()
+    return _select_keys_with_rows(only, only.c.key)
+
+
+def _select_keys_with_rows(table: sa.FromClause, key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     first = sa.func.coalesce(*(first_id_subquery(part(key)) for part in _PARTS_WITHOUT_IGNORED))
     return sa.select(key).select_from(table).where(first.is_not(None))
 

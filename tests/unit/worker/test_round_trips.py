@@ -30,6 +30,10 @@ from worker.runtime.metrics import Metrics
 # A round trip is a simple query, or a parsed statement with the messages that follow it.
 STATEMENT = re.compile(r'^F\t\d+\t(?:Query\t|Parse\t "")\s*"(\w+)', re.MULTILINE)
 ANSWER = re.compile(r"^B\t\d+\tReadyForQuery", re.MULTILINE)
+SELECT_PLAN_COUNTS = """
+    SELECT generic_plans, custom_plans FROM pg_prepared_statements
+    WHERE statement LIKE 'SELECT inbox.%list_keys%'
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -125,6 +129,20 @@ def test_a_new_aggregate_and_its_follow_up_take_five_and_seven_round_trips(postg
     with round_trips(driver) as verbs:
         assert notes.apply(due) == {"applied": 1}
     assert verbs == ["UPDATE", "BEGIN", "SELECT", "SELECT", "SELECT", "WITH", "DECLARE"]
+
+
+def test_the_query_for_the_wait_list_of_one_command_keeps_its_plan(postgresql_copies):
+    with Database(postgresql_copies().url) as database:
+        notes = Notes(database)
+        with database.autocommit_connection() as connection:
+            connection.execute(text("ANALYZE"))  # The first plans are made for empty tables.
+        # The driver prepares the sixth query. The table gets a row while PostgreSQL compares plans.
+        for number in range(25):
+            notes.note_id = uuid4()
+            notes.apply(notes.cause(notes.remind()) if number == 6 else notes.sent("first"))
+        ((reused, made),) = database.read_without_transaction(text(SELECT_PLAN_COUNTS))
+
+    assert reused > made
 
 
 def test_the_poll_for_pauses_has_no_rollback_that_would_discard_statements(postgresql: Database):
