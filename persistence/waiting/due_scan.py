@@ -69,25 +69,33 @@ class DueScan:
         self._full_scan_began_at = -inf
         self._full_scan_seconds = 0.0
         self._is_in_full_scan = False
+        self._is_busy = False  # The last query has found a due row.
 
     def begin(self, now: datetime) -> Position:
         """Return the start of the next query. May raise `PersistenceError`."""
-        is_held = self._snapshot.is_held()
+        if self._is_busy:  # Otherwise `end` checks, so that a row that has just come need not wait.
+            self._snapshot.check_if_due()
         self._is_in_full_scan = monotonic() >= self._full_scan_began_at + self._full_scan_pause()
         if self._is_in_full_scan:
             self._full_scan_began_at = monotonic()
             self._looked_back_at = dict.fromkeys(self._looked_back_at, now)
             return BEGINNING
-        since = self._look_back(now) if is_held else now - LOOK_BACK
+        since = self._look_back(now) if self._snapshot.is_held else now - LOOK_BACK
         return min(self.position, Position(since))
 
     def end(self, first: Position | None, now: datetime, *, has_skipped_rows: bool = False) -> None:
-        """Note the first row that the query has found. The position never passes a skipped row."""
+        """Note the first row that the query has found. May raise `PersistenceError`.
+
+        The position never passes a skipped row.
+        """
         if self._is_in_full_scan:
             self._full_scan_seconds = monotonic() - self._full_scan_began_at
         if first and first.time <= now:
+            self._is_busy = True
             self._snapshot.note_work()
         else:
+            self._is_busy = False
+            self._snapshot.check_if_due()
             first = max(self.position, Position(now - IDLE_LAG))
         self.position = min(self.position, first) if has_skipped_rows else first
 
@@ -109,6 +117,7 @@ class SnapshotWatch:
     """Finds out whether a snapshot is held. It asks only while that matters: while rows are due.
 
     Attributes:
+        is_held: What the last check has found.
         batch_count: How many queries have found due rows while the present snapshot was held.
     """
 
@@ -117,18 +126,17 @@ class SnapshotWatch:
         self._check_at = 0.0 if database.is_postgresql else inf
         self._has_worked = False
         self._oldest: str | None = None
-        self._is_held = False
+        self.is_held = False
         self.batch_count = 0
 
     def note_work(self) -> None:
         self._has_worked = True
-        if self._is_held:
+        if self.is_held:
             self.batch_count += 1
 
-    def is_held(self) -> bool:
-        if monotonic() >= self._check_at and (self._has_worked or self._is_held):
+    def check_if_due(self) -> None:
+        if monotonic() >= self._check_at and (self._has_worked or self.is_held):
             self._check()
-        return self._is_held
 
     def _check(self) -> None:
         self._check_at = monotonic() + SNAPSHOT_CHECK_SECONDS
@@ -139,7 +147,7 @@ class SnapshotWatch:
             # The right to read these views was revoked. That costs only time.
             oldest = None
             self._check_at = inf
-        self._is_held = oldest is not None and oldest == self._oldest
+        self.is_held = oldest is not None and oldest == self._oldest
         self._oldest = oldest
-        if not self._is_held:
+        if not self.is_held:
             self.batch_count = 0

@@ -1,7 +1,8 @@
 """The waiting commands whose time has come, as a consumer looks for them."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from time import monotonic
+from unittest.mock import Mock
 from uuid import UUID, uuid4
 
 import pytest
@@ -185,3 +186,24 @@ def test_the_lines_of_another_component_are_left_to_it(database, commands):
     stand(database, LINES[0], Reason.TURN, component="shipping")
     commands.restart_stalled_lists()
     assert due(DueCommands(database, "shipping")) == []
+
+
+def test_a_command_that_comes_to_an_idle_consumer_waits_for_no_check_of_snapshots(
+    postgresql, monkeypatch
+):
+    clock = Mock(return_value=0.0)
+    monkeypatch.setattr(due_scan, "monotonic", clock)
+    read_oldest_snapshot = Mock(return_value="7")  # A snapshot is held, so the checks go on.
+    monkeypatch.setattr(due_scan, "read_oldest_snapshot", read_oldest_snapshot)
+    commands = DueCommands(postgresql, COMPONENT)
+    add(postgresql, -1)
+
+    def count_checks(now: datetime) -> int:
+        clock.return_value += due_scan.SNAPSHOT_CHECK_SECONDS
+        read_oldest_snapshot.reset_mock()
+        commands.due_rows(now, 10)
+        return read_oldest_snapshot.call_count
+
+    busy, idle = postgresql.now(), LONG_AGO
+    counts = [count_checks(now) for now in (busy, busy, idle, idle, busy, busy)]
+    assert counts == [0, 1, 1, 1, 0, 1]
