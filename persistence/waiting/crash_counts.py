@@ -4,7 +4,7 @@ A count is raised before the command runs, in a transaction of its own, and lowe
 process survives. So a count that remains shows that a process ended while it had the command.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from datetime import datetime
 from functools import cache
 
@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 from persistence.tables import retries
 from persistence.waiting.encoding import LIST_KEY
 from persistence.waiting.kinds import Reason
@@ -59,13 +59,12 @@ def postpone_command_in_case_of_crash(database: Database, row_id: int, due_at: d
         connection.execute(_build_crash_delay_update(database.is_postgresql), parameters)
 
 
-def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
+def _add_to_counts(database: Database, row_ids: Collection[int], addend: int) -> set[int]:
     """Add `addend` to the crash counts of waiting commands; return the updated row ids."""
     parameters = {"ids": list(row_ids), "addend": addend}
+    statement = _build_crash_count_update(database.is_postgresql, condition_for(row_ids))
     with translate_driver_errors(), database.autocommit_connection() as connection:
-        return set(
-            connection.scalars(_build_crash_count_update(database.is_postgresql), parameters)
-        )
+        return set(connection.scalars(statement, parameters))
 
 
 def _find_rows(database: Database, row_ids: Iterable[int]) -> set[int]:
@@ -75,20 +74,18 @@ def _find_rows(database: Database, row_ids: Iterable[int]) -> set[int]:
         return set(connection.scalars(query, {"ids": list(row_ids)}))
 
 
-def _build_update_of_unlocked_rows(is_postgresql: bool) -> sa.Update:
+def _build_update_of_unlocked_rows(is_postgresql: bool, condition: ConditionClass) -> sa.Update:
     unlocked = (
-        sa.select(retries.c.id)
-        .where(ColumnInListCondition(retries.c.id))
-        .with_for_update(skip_locked=True)
+        sa.select(retries.c.id).where(condition(retries.c.id)).with_for_update(skip_locked=True)
     )
     return retries.update().where(row_id_in_subquery(unlocked, is_postgresql))
 
 
 @cache
-def _build_crash_count_update(is_postgresql: bool) -> sa.Executable:
+def _build_crash_count_update(is_postgresql: bool, condition: ConditionClass) -> sa.Executable:
     count = retries.c.starts + sa.bindparam("addend", type_=sa.Integer)
     # A count may be lowered that was never raised, if the database was away.
-    statement = _build_update_of_unlocked_rows(is_postgresql).values(
+    statement = _build_update_of_unlocked_rows(is_postgresql, condition).values(
         starts=sa.case((count > 0, count), else_=0)
     )
     if is_postgresql:  # A count need not survive a crash of the server.
@@ -101,7 +98,7 @@ def _build_crash_delay_update(is_postgresql: bool) -> sa.Executable:
     # A dated row would not delay its list before its time, so it gets a place in the list.
     is_dated = retries.c.joins.is_not(None)
     last_place = sa.bindparam("last_place", type_=sa.BigInteger)
-    return _build_update_of_unlocked_rows(is_postgresql).values(
+    return _build_update_of_unlocked_rows(is_postgresql, ColumnInListCondition).values(
         due_at=sa.bindparam("due", type_=Timestamp),
         line=LIST_KEY,
         place=sa.case((is_dated, last_place), else_=retries.c.place),

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime, timedelta
+from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -13,7 +14,7 @@ from persistence.engine.bulk import InsertBuffer, Notification, RowValues, Write
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, ConditionClass, condition_for
 from persistence.inbox.store import Inbox
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
@@ -207,9 +208,8 @@ class WaitingCommandStore(InsertBuffer):
     def lock(self, row_ids: Collection[int]) -> RowLockResult:
         """Lock waiting commands by row id without blocking, and report those that others hold."""
         locked = {}
-        for row_id, askers, due_at in self._transaction.read(
-            _LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)}
-        ):
+        query = _build_lock_query(condition_for(row_ids))
+        for row_id, askers, due_at in self._transaction.read(query, {"ids": list(row_ids)}):
             locked[row_id] = due_at
             self._reply_addresses[row_id] = decode_reply_addresses(askers)
         missing = [row_id for row_id in row_ids if row_id not in locked]
@@ -311,6 +311,12 @@ def notify_task_processes(connection: sa.Connection, component_name: str) -> Non
         )
 
 
+@cache
+def _build_lock_query(condition: ConditionClass) -> sa.Executable:
+    query = sa.select(retries.c.id, retries.c.askers, retries.c.due_at)
+    return query.where(condition(retries.c.id)).with_for_update(skip_locked=True)
+
+
 _PG_NOTIFY_STATEMENT = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))
 _SELECT_WAITING_ATTEMPT = (
     sa.select(*WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties)
@@ -321,9 +327,6 @@ _SELECT_WAITING_ATTEMPT = (
 )
 _SELECT_WAITING_ATTEMPT_FOR_UPDATE = _SELECT_WAITING_ATTEMPT.with_for_update()
 _SELECT_EXISTING_ROW_IDS = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id))
-_LOCK_WAITING_COMMAND_ROWS = _SELECT_EXISTING_ROW_IDS.add_columns(
-    retries.c.askers, retries.c.due_at
-).with_for_update(skip_locked=True)
 _SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(IS_LISTED_COMMAND)
 # In updates and deletions, no parameter may have the name of a column.
 _UPDATE_WAITING_COMMAND_BY_ID = retries.update().where(retries.c.id == sa.bindparam("row"))

@@ -10,6 +10,7 @@ from persistence.batches.batch import Batch
 from persistence.engine import sessions
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.results import APPLIED
 from persistence.inbox.store import InboxEntry
 from persistence.waiting import store as retries
@@ -95,7 +96,8 @@ def many(postgresql_copies):
 def test_rows_are_locked_by_their_keys_before_there_are_statistics(many):
     many.execute(text("UPDATE retries SET body = repeat('x', 1000)::bytea"))
     many.execute(text("REINDEX TABLE retries"))  # as a vacuum, it only tells how many there are
-    assert rows_read(many, retries._LOCK_WAITING_COMMAND_ROWS, ids=range(1, 201)) < 1000
+    query = retries._build_lock_query(ColumnInListCondition)
+    assert rows_read(many, query, ids=range(1, 201)) < 1000
 
 
 def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_say(many):
