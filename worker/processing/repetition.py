@@ -8,6 +8,7 @@ is rolled back. That fails no command and counts no attempt. `Planner.run` then 
 |---------------------------------------------|-------------------------|------------------------|
 | an unproven command has shared a segment    | UnprovenCommand         | that type alone        |
 | a trigger, a key or the like has changed    | CatalogueChanged        | the new facts          |
+| the code relies on the ORM for a class      | CatalogueChanged        | the ORM for that class |
 | memory cannot undo a failed command         | LightSavepointsRequired | light savepoints       |
 | a command can notice the shared transaction | SmallerBatchRequired    | fewer commands         |
 | a statement of another connection must wait | OtherConnectionUsed     | one, in a savepoint    |
