@@ -13,6 +13,7 @@ from rich.table import Table
 from tests.chaos import flapping
 from tests.chaos.deadlines import part as deadlines
 from tests.chaos.faults import CLUSTER_FAULTS, FAULTS, RELEASE_FAULTS
+from tests.chaos.lanes import part as lanes
 from tests.chaos.run import Outcome, Plan, run
 from tests.chaos.scene import staged_on_clusters
 from tests.chaos.services import part as services
@@ -44,6 +45,7 @@ from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_
 @click.option(
     "--services", "only_services", is_flag=True, help="Run only the part on application services."
 )
+@click.option("--lanes", "only_lanes", is_flag=True, help="Run only the part on lanes.")
 @click.option(
     "--flapping",
     "only_flapping",
@@ -59,13 +61,14 @@ def main(
     only_tasks: bool,
     only_subscriptions: bool,
     only_services: bool,
+    only_lanes: bool,
     only_flapping: bool,
     beside: str | None,
     rabbitmq: str | None,
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
     has_named_part = any(
-        (only_deadlines, only_tasks, only_subscriptions, only_services, only_flapping)
+        (only_deadlines, only_tasks, only_subscriptions, only_services, only_lanes, only_flapping)
     )
     if has_named_part and on_clusters is not None:
         raise click.UsageError("The option of another part excludes --cluster and --no-cluster.")
@@ -73,6 +76,8 @@ def main(
         raise click.UsageError("--subscriptions excludes --beside: it installs only this release.")
     if beside and only_services:
         raise click.UsageError("--services excludes --beside: it needs `Service(database=...)`.")
+    if beside and only_lanes:
+        raise click.UsageError("--lanes excludes --beside: it needs `LANES`.")
     runs_all_parts = not has_named_part and on_clusters is None
     console = Console()
     try:
@@ -90,6 +95,8 @@ def main(
                 results.append(_run_subscriptions(console))
             if (runs_all_parts and not beside) or only_services:
                 results.append(_run_services(console))
+            if (runs_all_parts and not beside) or only_lanes:
+                results.append(_run_lanes(console))
             if runs_all_parts or only_flapping:
                 results.append(_run_flapping(console, root))
             if on_clusters is not True and not has_named_part:
@@ -136,6 +143,13 @@ def _run_services(console: Console) -> bool:
     for outcome in outcomes:
         services.print_outcome(console, outcome)
     return not any(outcome.harm for outcome in outcomes)
+
+
+def _run_lanes(console: Console) -> bool:
+    with _progress(console) as say:
+        outcome = lanes.run_on_private_servers(say)
+    lanes.print_outcome(console, outcome)
+    return not outcome.harm
 
 
 def _run_flapping(console: Console, beside: Path) -> bool:

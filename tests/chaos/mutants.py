@@ -42,6 +42,7 @@ from worker.definition.task_handler import TaskHandler
 from worker.processing import follow_ups as follow_ups_module
 from worker.processing import jobs, recorder
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
+from worker.processing.job_queue import JobQueue
 from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
 from worker.runtime.pause import Pause
@@ -277,6 +278,16 @@ def jobs_pass_a_failed_one() -> None:
     mutate(jobs, "RETRYING", "no status")
 
 
+def lanes_without_keys() -> None:
+    """Let a lane take a job, whoever has its keys."""
+    begin = JobQueue.__init__
+
+    def with_a_key_for_each_job(self: Any, waiting: Any, *limits: float) -> None:
+        begin(self, [replace(job, keys=frozenset([job.position])) for job in waiting], *limits)
+
+    mutate(JobQueue, "__init__", with_a_key_for_each_job)
+
+
 MUTANTS: dict[str, Callable[[], None]] = {
     mutant.__name__: mutant
     for mutant in (
@@ -297,6 +308,7 @@ MUTANTS: dict[str, Callable[[], None]] = {
         give_up_after_each_replay,
         real_commits,
         jobs_pass_a_failed_one,
+        lanes_without_keys,
     )
 }
 

@@ -1,6 +1,7 @@
 """Servers, processes and reports that several parts of `make chaos` share."""
 
 import signal
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from enum import Enum
@@ -145,6 +146,27 @@ def wait_while_running(
         for process in processes:
             error.add_note(f"End of the log of {process.role}:\n{process.log()[-1500:]}")
         raise
+
+
+# For each kind of harm, the values of each key in their order.
+type Records[HarmT] = defaultdict[HarmT, defaultdict[object, list[object]]]
+
+
+def new_records[HarmT]() -> Records[HarmT]:
+    return defaultdict(lambda: defaultdict(list))
+
+
+def compare[HarmT](expected: Records[HarmT], found: Records[HarmT]) -> dict[HarmT, list[object]]:
+    """Return the keys that differ, for each kind of harm that has any."""
+    differing = {
+        subject: [
+            key
+            for key in expected[subject] | found[subject]
+            if expected[subject].get(key) != found[subject].get(key)
+        ]
+        for subject in expected | found
+    }
+    return {subject: keys for subject, keys in differing.items() if keys}
 
 
 def harm_table[HarmT: Enum](

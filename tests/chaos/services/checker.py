@@ -6,6 +6,7 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
+from tests.chaos.order_runs import Records, new_records
 from tests.chaos.services.traffic import BOOK, PURSE_COUNT
 from tests.support.foreign import ReceivedMessage, SentCommand
 from tests.support.system import System
@@ -26,16 +27,8 @@ class Harm(Enum):
     DEAD_LETTER = "dead letters"
 
 
-# For each subject, the values of each key in their order.
-type Records = defaultdict[Harm, defaultdict[object, list[object]]]
-
-
-def _new_records() -> Records:
-    return defaultdict(lambda: defaultdict(list))
-
-
-def apply_one_at_a_time(commands: Sequence[SentCommand]) -> Records:
-    records = _new_records()
+def apply_one_at_a_time(commands: Sequence[SentCommand]) -> Records[Harm]:
+    records: Records[Harm] = new_records()
     balances = dict.fromkeys(range(1, PURSE_COUNT + 1), FIRST_BALANCE)
     statuses: Counter[str] = Counter()
     for sent in commands:
@@ -65,9 +58,9 @@ def read_records(
     commands: Sequence[SentCommand],
     events: Sequence[ReceivedMessage],
     publications: Sequence[ReceivedMessage],
-) -> Records:
+) -> Records[Harm]:
     """Read the messages and the tables of a component that has settled."""
-    records = _new_records()
+    records: Records[Harm] = new_records()
     _read_events(records, commands, events)
     _read_publications(records, publications)
     for key, note in system.query("SELECT purse_id, note FROM purse_lines ORDER BY id"):
@@ -85,7 +78,7 @@ def read_records(
 
 
 def _read_events(
-    records: Records, commands: Sequence[SentCommand], events: Sequence[ReceivedMessage]
+    records: Records[Harm], commands: Sequence[SentCommand], events: Sequence[ReceivedMessage]
 ) -> None:
     purse_ids = {sent.body.get("number"): sent.body.get("purse_id") for sent in commands}
     # The relay may publish an event again after a crash, with the same id.
@@ -102,7 +95,7 @@ def _read_events(
             records[Harm.STRAY_MESSAGE][message_id].append(body)
 
 
-def _read_publications(records: Records, publications: Sequence[ReceivedMessage]) -> None:
+def _read_publications(records: Records[Harm], publications: Sequence[ReceivedMessage]) -> None:
     """Leave out a repeat only if it follows its original: none may come after a later one."""
     by_key: defaultdict[int, list[tuple[str, Any, Any]]] = defaultdict(list)
     for each in publications:
@@ -110,16 +103,3 @@ def _read_publications(records: Records, publications: Sequence[ReceivedMessage]
         by_key[each.body["purse_id"]].append(values)
     for key, heard in by_key.items():
         records[Harm.PUBLICATIONS][key] = [values[1:] for values, _ in groupby(heard)]
-
-
-def compare(expected: Records, found: Records) -> dict[Harm, list[object]]:
-    """Return the keys that differ, for each subject that has any."""
-    differing = {
-        subject: [
-            key
-            for key in expected[subject] | found[subject]
-            if expected[subject].get(key) != found[subject].get(key)
-        ]
-        for subject in Harm
-    }
-    return {subject: keys for subject, keys in differing.items() if keys}

@@ -11,6 +11,8 @@ from persistence.engine.database import Database
 from tests.chaos.deadlines.run import CONSUMER_COUNT, Fault
 from tests.chaos.order_runs import (
     ProcessGroup,
+    Records,
+    compare,
     crashed,
     mutant_options,
     split_into_waves,
@@ -105,7 +107,7 @@ def run(
             scene.settle()
         found = scene.read_records()
         rejected_count = scene.system.count("inbox", "status = 'rejected'")
-    harm = checker.compare(checker.apply_one_at_a_time(traffic.commands), found)
+    harm = compare(checker.apply_one_at_a_time(traffic.commands), found)
     return Outcome(plan, traffic.commands, traffic.repeat_count, rejected_count, injections, harm)
 
 
@@ -182,7 +184,7 @@ class Scene:
         for table in TABLES_THAT_EMPTY:
             self._wait_for(lambda table=table: not system.count(table), f"no rows in {table}")
 
-    def read_records(self) -> checker.Records:
+    def read_records(self) -> Records[Harm]:
         """Stop the consumers, so that no repeat is under way, and read the evidence."""
         while self._consumers.processes:
             self._consumers.processes.pop().stop()

@@ -1,0 +1,1 @@
+"""Aggregates and application services in eight lanes, under kills, stops and restarts."""
