@@ -131,7 +131,10 @@ class ProcessGroup:
 
 
 def wait_while_running(
-    processes: Sequence[Process], condition: Callable[[], object], description: str
+    processes: Sequence[Process],
+    condition: Callable[[], object],
+    description: str,
+    every: float = POLL_INTERVAL_SECONDS,
 ) -> None:
     """Wait for a condition, and fail at once if one of the processes ends."""
 
@@ -141,7 +144,7 @@ def wait_while_running(
         return condition()
 
     try:
-        wait_for(is_met, description, TIMEOUT_SECONDS, every=POLL_INTERVAL_SECONDS)
+        wait_for(is_met, description, TIMEOUT_SECONDS, every=every)
     except AssertionError as error:
         for process in processes:
             error.add_note(f"End of the log of {process.role}:\n{process.log()[-1500:]}")

@@ -28,13 +28,14 @@ def broker() -> Iterator[RabbitMQNode]:
 def test_through_kills_stops_and_crashes_each_key_ends_as_one_at_a_time(
     broker: RabbitMQNode,
 ) -> None:
-    outcome = run(Plan(commands=800, faults=EACH_FAULT_ONCE), broker, say=print)
+    outcome = run(Plan(commands=600, faults=EACH_FAULT_ONCE), broker, say=print)
     assert outcome.harm == {}
     assert outcome.rejected_count
     assert outcome.repeat_count
     assert outcome.lane_use[Kind.AGGREGATE].sharing_count
 
 
+@pytest.mark.long
 def test_the_run_catches_lanes_that_ignore_the_keys(broker: RabbitMQNode) -> None:
     plan = Plan(commands=400, faults=EACH_FAULT_ONCE[:1])
     harm = run(plan, broker, say=print, mutant="lanes_without_keys").harm

@@ -30,13 +30,15 @@ from tests.chaos.traffic import Subscriber
 from tests.support.foreign import Sender, SentCommand
 from tests.support.postgresql import as_worker
 from tests.support.samples import command
-from tests.support.system import ROOT, System
+from tests.support.system import ROOT, Process, System
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 
 SENT_AND_ENDED = f"{HAS_ENDED} AND type NOT IN {FOLLOW_UP_TYPES}"
 # So few commands stop at the gate that other lanes are still at work when the fault comes.
 GATE_STEP = 8
+# More frequent queries would take the CPU from the lanes.
+QUERY_INTERVAL_SECONDS = 0.25
 
 
 class Fault(Enum):
@@ -163,7 +165,7 @@ class Scene:
         if fault is Fault.CRASH_BROKER:
             self._broker.save_queue_names()
         gate = self._send_wave(size, kind)
-        self._wait_for(gate.is_reached, "a lane at its gate")
+        wait_while_running(self._processes(), gate.is_reached, "a lane at its gate")
         injector = {
             Fault.KILL: self._kill,
             Fault.STOP: self._stop,
@@ -254,4 +256,7 @@ class Scene:
         return self.system.count("inbox", SENT_AND_ENDED)
 
     def _wait_for(self, condition: Callable[[], object], description: str) -> None:
-        wait_while_running([self._relay, *self._consumers.processes], condition, description)
+        wait_while_running(self._processes(), condition, description, every=QUERY_INTERVAL_SECONDS)
+
+    def _processes(self) -> list[Process]:
+        return [self._relay, *self._consumers.processes]

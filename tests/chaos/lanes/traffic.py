@@ -60,9 +60,10 @@ def new_command(number: int) -> SentCommand:
     if random.random() < SHARE_OF_FOLLOW_UPS:
         fields["follow_up_key"] = random.choice([each for each in (*PURSES, *TILLS) if each != key])
     if keys is PAIRED_TILLS:
-        type_ = random.choice([BOOK, BOOK_BY_TEXT, TRANSFER, TRANSFER])
+        type_ = random.choice([BOOK, TRANSFER] * 3 + [BOOK_BY_TEXT])
     else:
-        type_ = PAY if keys is PURSES else random.choice([BOOK, BOOK, BOOK_BY_TEXT, BOOK_AND_NOTE])
+        till_type = random.choice([BOOK, BOOK, BOOK_AND_NOTE] * 2 + [BOOK_BY_TEXT])
+        type_ = PAY if keys is PURSES else till_type
         (fields["trouble"],) = random.choices(list(Trouble), _TROUBLE_WEIGHTS)
         if random.random() < SHARE_OF_TOTALS:
             fields["total_id"] = random.choice(TOTALS)
