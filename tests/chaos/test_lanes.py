@@ -29,6 +29,7 @@ def test_through_kills_stops_and_crashes_each_key_ends_as_one_at_a_time(
     broker: RabbitMQNode,
 ) -> None:
     outcome = run(Plan(commands=600, faults=EACH_FAULT_ONCE), broker, say=print)
+    print(outcome.lane_use)
     assert outcome.harm == {}
     assert outcome.rejected_count
     assert outcome.repeat_count

@@ -49,7 +49,7 @@ class LaneUse(NamedTuple):
         in_lanes: The number of those that a lane has written.
         lane_count: How many lanes have written any.
         most_at_once: The most lanes that were in a handler at the same time.
-        sharing_count: How many transactions of lanes have provably had several commands.
+        sharing_count: How many transactions of lanes have had several commands.
     """
 
     line_count: int
@@ -173,14 +173,12 @@ def _read_inbox(records: Records[Harm], system: System, commands: Sequence[SentC
 
 
 def read_lane_use(system: System) -> dict[Kind, LaneUse]:
-    rows: list[Any] = system.query(
-        "SELECT key, thread, thread_count, xmin::text, number FROM lines"
-    )
+    rows: list[Any] = system.query("SELECT key, thread, thread_count, xid, number FROM lines")
     uses = {}
     for kind in Kind:
         of_kind = [row[1:] for row in rows if kind_of(row[0]) is kind]
         in_lanes = [row for row in of_kind if row[0].startswith("lane")]
-        commands_by_transaction = Counter(xmin for xmin, _ in {row[2:] for row in in_lanes})
+        commands_by_transaction = Counter(xid for xid, _ in {row[2:] for row in in_lanes})
         uses[kind] = LaneUse(
             line_count=len(of_kind),
             in_lanes=len(in_lanes),

@@ -1,6 +1,17 @@
 """The tables of tills, and those that tills and purses both write."""
 
-from sqlalchemy import CheckConstraint, Column, Engine, Integer, MetaData, Table, Text, insert
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    Column,
+    Engine,
+    Integer,
+    MetaData,
+    Table,
+    Text,
+    func,
+    insert,
+)
 
 from tests.chaos.lanes.traffic import PAIRED_TILLS, PURSES, TILLS, TOTALS
 from tests.chaos.services.checker import FIRST_BALANCE
@@ -31,6 +42,7 @@ lines = Table(
     Column("thread", Text, nullable=False),
     # How many threads were in a handler of this kind.
     Column("thread_count", Integer, nullable=False),
+    Column("xid", BigInteger, nullable=False, server_default=func.txid_current()),
 )
 
 
