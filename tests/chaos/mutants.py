@@ -282,7 +282,7 @@ def lanes_without_keys() -> None:
     """Let a lane take a job, whoever has its keys."""
     begin = JobQueue.__init__
 
-    def with_a_key_for_each_job(self: Any, waiting: Any, *limits: float) -> None:
+    def with_a_key_for_each_job(self: Any, waiting: Any, *limits: Any) -> None:
         begin(self, [replace(job, keys=frozenset([job.position])) for job in waiting], *limits)
 
     mutate(JobQueue, "__init__", with_a_key_for_each_job)

@@ -70,9 +70,9 @@ def act(session, key, number, action):
         case "meet":
             meet(number)
         case "deadlock":
-            add_to_total(session, number % 2)
+            add_to_total(session, key % 2)
             meet(number)
-            add_to_total(session, 1 - number % 2)
+            add_to_total(session, 1 - key % 2)
         case "hold":
             add_to_total(session, 0)
             sleep(0.1)
@@ -89,6 +89,8 @@ def act(session, key, number, action):
         case "look":
             meet(number)
             assert decimal.getcontext().prec != 3
+        case "read":
+            session.execute(totals.select()).all()
         case "refused":
             add_to_total(session, 0, None)
         case "hang":
@@ -159,7 +161,7 @@ class Ledgers(ServiceHandler):
 
 
 engine = sa.create_engine(
-    os.environ.get("DATABASE_URL", "sqlite://"),
+    os.environ.get("APPLICATION_URL") or os.environ.get("DATABASE_URL", "sqlite://"),
     poolclass=sa.QueuePool,
     pool_size=int(os.environ.get("POOL_SIZE", "8")) - 1,
     max_overflow=1,

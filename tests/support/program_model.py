@@ -65,6 +65,10 @@ class Receipt(Row):
     pass
 
 
+class Address(Row):
+    """The ORM writes it before an aggregate, because of its name."""
+
+
 class Item(Row):
     pass
 
@@ -79,6 +83,7 @@ class HookedReceipt(Row):
 
 _registry = registry()
 _registry.map_imperatively(Receipt, receipts)
+_registry.map_imperatively(Address, receipts)
 _registry.map_imperatively(Item, items)
 _registry.map_imperatively(Invoice, receipts, properties={"items": relationship(Item)})
 _registry.map_imperatively(HookedReceipt, receipts)
@@ -291,6 +296,7 @@ CARTS = {
     "generated": _with_filled_column(sa.Computed("total * 7", persisted=True)),
     "expression": _with_expression(lambda table: table.c.total * 7),
     "subquery": _with_expression(lambda table: LEDGER_SUM.scalar_subquery()),
+    "previous total": _with_defaults(Column("previous", Integer, onupdate=sa.column("total"))),
     "numbered": _with_defaults(_numbered_column()),
     "made now": _with_defaults(
         Column("made", sa.DateTime(timezone=True), default=func.now()), tags=ValueObject(list[str])

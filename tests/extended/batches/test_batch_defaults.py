@@ -13,10 +13,12 @@ from tests.support.program_model import (
     LEDGER_SUM,
     WITH_ORM,
     WITHOUT_ORM,
+    Address,
     ledger,
 )
 from tests.support.program_steps import (
     CARTS_ARE_AUDITED,
+    add,
     as_clerk,
     ask,
     ask_sum,
@@ -179,3 +181,14 @@ def test_a_hook_of_all_sessions_sees_the_aggregate(database):
         runner.at_end.callback(sa.event.remove, Session, "loaded_as_persistent", note)
         assert runner.in_batches(program).outcomes == [OK]
     assert seen == [1]
+
+
+@pytest.mark.parametrize("id", [1, 3], ids=["stored", "new"])
+def test_an_aggregate_may_refer_to_an_object_that_its_command_adds(postgresql, id):
+    key = redefine("carts.seat", "REFERENCES receipts (id)")
+    run(postgresql, Program([cart(add(Address, id=77), assign(seat=77), id=id)], [key], "defaults"))
+
+
+def test_an_onupdate_may_name_a_column_that_the_update_sets(postgresql):
+    result = run(postgresql, Program([cart(), cart(id=2)], mapping="previous total"))
+    assert result.column("carts.previous") == [0, 0]

@@ -138,7 +138,7 @@ def test_an_aggregate_that_exceeds_the_memory_of_a_lane_runs_in_the_main_thread(
     assert system.query("SELECT thread FROM journal WHERE key = 3") == [("MainThread",)]
     assert steps.threads() - MAIN
     assert steps.numbers_by_key() == numbers_by_key(commands)
-    assert consumer.complaints() == 0
+    assert "needs more memory than a lane has" in consumer.log()
 
 
 @pytest.mark.parametrize("value", [0, 65, "8", True, ("left", "right")])

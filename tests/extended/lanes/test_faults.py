@@ -3,14 +3,22 @@
 import json
 
 import pytest
+from sqlalchemy import make_url
 
 from tests.support.health import get, metric
 from tests.support.lanes import KINDS, TIMEOUT_SECONDS, Steps, numbers_by_key
+from tests.support.postgresql import WORKER
 from tests.support.waiting import wait_for
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tooling.dev.ports import find_free_port
 
 LONG = pytest.mark.long
+SLEEP_FOR_FIRST_DRIVER = """
+    CREATE FUNCTION sleep() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN PERFORM pg_sleep(60); RETURN NEW; END';
+    CREATE TRIGGER sleep BEFORE UPDATE ON drivers FOR EACH ROW WHEN (NEW.id = 1)
+        EXECUTE FUNCTION sleep()
+"""
 
 
 def line_of(consumer, event):
@@ -140,3 +148,52 @@ def test_a_stop_that_cuts_off_the_lanes_loses_and_doubles_nothing(system):
     steps.start()
     steps.wait_until_ended()
     assert steps.numbers_by_key() == numbers_by_key(commands)
+
+
+def test_a_run_that_times_out_is_repeated_as_single_commands(system):
+    steps = Steps(system, "aggregate", MAX_ATTEMPTS="1", AMQP_URL=f"{system.amqp_url}?heartbeat=6")
+    system.execute(SLEEP_FOR_FIRST_DRIVER)
+    consumer = steps.start_and_warm_up()
+    slow = steps.step(1)
+    others = [steps.step(key) for key in (2, 3, 4)]
+    steps.apply(consumer, [others[0], slow, *others[1:]])
+    assert system.query("SELECT command_id::text FROM dead_letters") == [(slow.command_id,)]
+    steps.apply(consumer, [steps.step(1), steps.step(1)])
+    assert system.count("dead_letters") == 3
+    assert steps.numbers_by_key() == numbers_by_key(others)
+
+
+@pytest.mark.parametrize("kind", ["service", "callback"])
+def test_after_a_migration_the_connections_of_other_lanes_fail_no_attempt(system, kind):
+    steps = Steps(system, kind, MAX_ATTEMPTS="1")
+    consumer = steps.start_and_warm_up()
+    steps.apply(consumer, [steps.step(n % 40, "read") for n in range(120)])
+    system.execute("ALTER TABLE totals ALTER amount TYPE bigint")
+    steps.apply(consumer, [steps.step(1, "read")])
+    assert "cached plan must not change" in consumer.log() or "0A000" in consumer.log()
+    assert system.count("dead_letters") == 0
+
+
+def test_a_database_that_refuses_connections_gets_fewer_lanes(system):
+    role = f"limited_{system.name}"
+    system.execute(f"CREATE ROLE {role} LOGIN PASSWORD 'a' CONNECTION LIMIT 4 IN ROLE {WORKER}")
+    url = make_url(system.database_url).set(username=role, password="a")
+    steps = Steps(system, "callback", APPLICATION_URL=url.render_as_string(hide_password=False))
+    consumer = steps.start_and_warm_up()
+    commands = [steps.step(n % 40) for n in range(200)]
+    steps.apply(consumer, commands)
+    assert steps.numbers_by_key() == numbers_by_key(commands)
+    assert line_of(consumer, '"lanes": 4')["event"] == "fewer lanes run for a while"
+    assert consumer.log().count("a batch ends early") < 4
+    assert system.count("inbox", "attempt > 1") == 0
+
+
+def test_runs_get_smaller_after_a_deadlock(system):
+    steps = Steps(system, "aggregate", LANES="2")
+    consumer = steps.start_and_warm_up()
+    colliding = [steps.step(n // 8, "" if n % 8 else "deadlock") for n in range(16)]
+    later = [steps.step(n % 2) for n in range(16)]
+    steps.apply(consumer, colliding + later)
+    first_number = later[0].body["number"]
+    sizes = f"SELECT count(*) FROM journal WHERE number >= {first_number} GROUP BY xmin::text"
+    assert 1 < max(size for (size,) in system.query(sizes)) <= 4

@@ -26,7 +26,7 @@ def test_a_job_waits_for_an_earlier_one_that_waits_itself():
 
 
 def test_a_run_has_only_its_share_of_the_keys_and_of_the_slow_jobs():
-    queue = JobQueue(create_jobs(*"abcaaac"), max_keys=2, max_slow=4)
+    queue = JobQueue(create_jobs(*"abcaaac"), max_keys=2, max_slow=lambda: 4)
     assert positions(queue.take()) == [0, 1, 3, 4]
     assert positions(queue.take()) == [2, 6]
 
@@ -49,7 +49,7 @@ def test_the_jobs_behind_kept_keys_remain():
 def test_any_schedule_keeps_the_order_of_each_key(shapes, random):
     jobs = create_jobs(*[keys for keys, _ in shapes])
     jobs = [replace(job, is_alone=shapes[job.position][1]) for job in jobs]
-    queue = JobQueue(jobs, max_keys=2, max_slow=3)
+    queue = JobQueue(jobs, max_keys=2, max_slow=lambda: 3)
     running, done = [], []
     while len(done) < len(jobs):
         held_keys = {key for run in running for job in run for key in job.keys}
