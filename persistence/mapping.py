@@ -74,7 +74,7 @@ class Mapping:
         `None`. Otherwise the ORM loads and writes the aggregate, which is slower. So it does for
         a table with defaults if a mapped column has an `onupdate` or a type of your own, a default
         may query, or the DTO or the session has a hook. And it takes over once your code flushes,
-        begins a savepoint, loads an ORM object, or updates the table by a statement.
+        begins a savepoint, loads or adds an ORM object, or updates the table by a statement.
     - An update writes only the columns that have changed. If a trigger stores another version than
         the last event has, the commands are written one by one, which is slower. If the version
         still differs, the attempt fails.

@@ -28,11 +28,12 @@ from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import log
 from worker.runtime.project import aggregates_module_name, load_aggregates_module
 
+MAX_LANES = 64
+
 _COMPONENT_NAME_PATTERN = re.compile(r"(?!amq(\.|\Z))[A-Za-z0-9][A-Za-z0-9._-]{0,47}")
 _RETENTION_DAYS_RANGE = validate.Range(0, 36_500)
 _MAX_QUEUE_OR_EXCHANGE_NAME_BYTES = 250
 # The senders to a foreign queue know no limit of ours. Parsing so much JSON can take 100 MB.
-MAX_LANES = 64
 _DEFAULT_FOREIGN_MESSAGE_BYTES = 4 * 2**20
 _RETRY_DELAY_LIMIT_SECONDS = 1e6
 

@@ -121,8 +121,7 @@ def _has_hook(mapper: Mapper[Any]) -> bool:
 
 def _may_reach_objects(use: SessionUse, mapper: Mapper[Any]) -> bool:
     """Tell whether the session would have written, returned or changed a DTO that it had."""
-    if use.uses_objects or use.has_savepoint:
-        return True
-    if any(state.mapper is mapper for state in use.added):
+    # One flush may write a new object before the aggregate that refers to it.
+    if use.uses_objects or use.has_savepoint or use.added:
         return True
     return any(names_table(sql, mapper.local_table) for sql in use.updates_and_deletes)

@@ -11,6 +11,7 @@ from typing import Any
 
 import sqlalchemy as sa
 from sqlalchemy.orm import InstanceState, Mapper
+from sqlalchemy.sql import visitors
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
@@ -67,7 +68,7 @@ class _Fields:
         self.set_on_update = set_by_sqlalchemy(mapper, self.table)
         self.is_filled = any(each.default or each.onupdate for each in unmapped)
         self.calls_on_insert = any(_is_function(each.default) for each in unmapped)
-        self.calls_on_update = any(_is_function(each.onupdate) for each in unmapped)
+        self.updates_singly = any(_needs_own_update(each.onupdate) for each in unmapped)
         # These are written only if they have changed. A converted text may not come back the same.
         compared = columns if is_foreign else self.converted
         self.compared = compared.keys() - ({"id"} if self.has_defaults else {"id", "version"})
@@ -316,8 +317,7 @@ class ColumnsMap(IdentityMap[D]):
         ]:
             bulk.insert_rows(self._transaction, self._table, new)
         updates = self._updates_by_columns(changed)
-        # SQLAlchemy would call the function of an `onupdate` once for a whole statement.
-        is_bulk = len(updates) <= _MAX_BULK_UPDATES and not self._fields.calls_on_update
+        is_bulk = len(updates) <= _MAX_BULK_UPDATES and not self._fields.updates_singly
         update = bulk.update_rows if is_bulk else bulk.update_rows_singly
         for entries in updates:
             update(self._transaction, self._table, [self._column_keys["id"]], entries)
@@ -387,6 +387,14 @@ class ColumnsMap(IdentityMap[D]):
 
 def _is_function(default: Any) -> bool:
     return default is not None and default.is_callable
+
+
+def _needs_own_update(onupdate: Any) -> bool:
+    """Tell whether a bulk update would call a function only once, or might mistake a column."""
+    if onupdate is None or not onupdate.is_clause_element:
+        return _is_function(onupdate)
+    parts = visitors.iterate(onupdate.arg)
+    return any(isinstance(part, sa.ColumnClause | sa.TextClause) for part in parts)
 
 
 def _is_same_for_orm(old: Any, new: Any) -> bool:

@@ -151,6 +151,7 @@ class HeldConnection:
         facts = examination.examine_postgresql(self.database, driver, self._terms)
         if not was_idle:  # A hook of the pool has begun the transaction, which must go on.
             return facts._replace(pid=0)
+        driver.rollback()  # psycopg then forgets its prepared statements, which may be outdated.
         if facts.pid:
             parameters = {"is_local": False, "idle_timeout": facts.idle_timeout}
             driver.cursor().execute(_END_WITH_PROCESS, parameters)

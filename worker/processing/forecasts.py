@@ -116,9 +116,12 @@ class Forecasts:
 
     def note_suspects(self, items: MessageBatch, doubt: Doubt) -> None:
         """Let each command of a batch commit alone, because any of them may be the cause."""
-        self._suspect_ids = {item.command_id for item in items}
+        self.let_commit_alone(items)
         if self._is_new(doubt):
             log.info("commands commit alone", because=doubt.reason, to_share=doubt.remedy)
+
+    def let_commit_alone(self, items: MessageBatch) -> None:
+        self._suspect_ids = {item.command_id for item in items}
 
     def note_too_large(self, items: MessageBatch) -> None:
         self.max_aggregates = max(1, min(self.max_aggregates, self._count_aggregates(items)) // 2)

@@ -4,7 +4,7 @@ A lane takes a *run*: the oldest jobs whose keys no other lane has, nor an earli
 """
 
 from collections import deque
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from math import inf
 from threading import Condition
@@ -36,10 +36,12 @@ class JobQueue[J: Job]:
     Args:
         jobs: The jobs, in their order.
         max_keys: A run with so many keys takes no further one.
-        max_slow: A run ends with so many slow jobs.
+        max_slow: Tells with how many slow jobs a run ends.
     """
 
-    def __init__(self, jobs: Iterable[J], max_keys: float = inf, max_slow: float = inf) -> None:
+    def __init__(
+        self, jobs: Iterable[J], max_keys: float = inf, max_slow: Callable[[], float] = lambda: inf
+    ) -> None:
         self._waiting = deque(jobs)
         self._max_keys = max_keys
         self._max_slow = max_slow
@@ -93,7 +95,8 @@ class JobQueue[J: Job]:
         keys: set[Hashable] = set()
         blocked_keys = self._held_keys.copy()
         slow_count = 0
-        while self._waiting and slow_count < self._max_slow:
+        max_slow = self._max_slow()
+        while self._waiting and slow_count < max_slow:
             job = self._waiting.popleft()
             if not blocked_keys.isdisjoint(job.keys) or (run and not self._may_join(job, keys)):
                 passed.append(job)

@@ -67,7 +67,7 @@ def run_jobs(shared: Shared, lanes: Lanes, mode: RunHandlers, sorted_batch: Sort
     runs = _ServiceRuns(mode, sorted_batch.reader, is_backlog=len(jobs) > 1)
     lane_count = _count_lanes(lanes, jobs) if mode.lock_policy.suits_lanes else 1
     round_ = Round(shared, JobQueue(jobs), runs)
-    lanes.run(round_.work, lane_count)
+    lanes.run(round_, lane_count)
     runs.advance_wait_lists(shared.component)
     result = round_.result(sorted_batch.result, sorted_batch.later)
     return replace(result, waited_seconds=result.waited_seconds / lane_count)

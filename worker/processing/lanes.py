@@ -11,12 +11,13 @@ from concurrent.futures import FIRST_EXCEPTION, Future, wait
 from contextvars import copy_context
 from dataclasses import replace
 from functools import partial
+from math import inf
 from queue import SimpleQueue
 from threading import Thread
 from time import monotonic
 from typing import Protocol
 
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from worker.processing.job_queue import Job, JobQueue
 from worker.processing.transaction import (
     MAX_FAILURES_PER_BATCH,
@@ -29,6 +30,10 @@ from worker.runtime.logs.logger import log
 from worker.runtime.sentry import CommandScopes
 
 POLL_SECONDS = 0.2
+# Fewer would pay for a transaction more often. More would hold the rows that lanes share longer.
+SLOW_COMMANDS_IN_RUN = 8
+FEWER_LANES_SECONDS = 30.0
+SMALLER_RUNS_SECONDS = 10.0
 # Lanes keep colliding if they wait for each other's locks so much more than that share of the time.
 USUAL_COLLISION_SHARE = 0.1
 MAX_FURTHER_COLLISION_SECONDS = 1.0
@@ -42,6 +47,23 @@ class _Aborted(Exception):
     """Ends a lane, because the main thread has to leave the batch."""
 
 
+class Limit:
+    """A number that trouble halves, until there has been none for some seconds."""
+
+    def __init__(self, usual: int, seconds: float) -> None:
+        self._usual = usual
+        self._seconds = seconds
+        self._lowered = usual
+        self._lowered_until = -inf
+
+    def get(self) -> int:
+        return self._lowered if monotonic() < self._lowered_until else self._usual
+
+    def halve(self, used: int) -> None:
+        self._lowered = max(1, used // 2)
+        self._lowered_until = monotonic() + self._seconds
+
+
 class RunApplier[J: Job](Protocol):
     """Applies the runs of one batch. All lanes share it."""
 
@@ -53,14 +75,26 @@ class RunApplier[J: Job](Protocol):
 
 
 class Round[J: Job]:
-    """The work of all lanes on one batch."""
+    """The work of all lanes on one batch.
+
+    Attributes:
+        errors: Those of all runs that have failed.
+    """
 
     def __init__(self, shared: Shared, queue: JobQueue[J], applier: RunApplier[J]) -> None:
         self._queue = queue
         self._applier = applier
         self._ends_at = monotonic() + shared.max_seconds
         self._results: list[BatchResult] = []
-        self._errors: list[tuple[J, PersistenceError]] = []
+        self._failed: list[tuple[J, PersistenceError]] = []  # each in a run by itself
+        self.errors: list[PersistenceError] = []
+
+    @property
+    def needs_fewer_lanes(self) -> bool:
+        """Whether a lane has got no connection, or too little memory."""
+        return any(
+            type(error) in (DatabaseUnavailable, TooLargeForLane) for _, error in self._failed
+        )
 
     def work(self, shared: Shared) -> None:
         """Apply runs in this thread, as far as the batch's limits allow."""
@@ -79,8 +113,9 @@ class Round[J: Job]:
         try:
             result = self._applier.apply(shared, run)
         except PersistenceError as error:
+            self.errors.append(error)
             if len(run) == 1:
-                self._errors.append((run[0], error))
+                self._failed.append((run[0], error))
                 self._queue.close()
             self._queue.give_back(run, [replace(job, is_alone=True) for job in run])
             return
@@ -99,17 +134,17 @@ class Round[J: Job]:
             PersistenceError: The database has failed, and no command was settled.
         """
         results = [earlier, *self._results]
-        errors = [error for _, error in self._errors if not isinstance(error, TooLargeForLane)]
+        errors = [error for error in self.errors if not isinstance(error, TooLargeForLane)]
         if errors and not any(results):
-            raise errors[0]
-        if errors:  # The others must be acknowledged first. A lasting error comes again.
-            log.warning("a batch ends early", error=str(errors[0]))
+            raise errors[-1]
+        if errors and self._failed:  # Others are acknowledged first. A lasting error comes again.
+            log.warning("a batch ends early", error=str(errors[-1]))
         left: list[Job] = [*self._queue.remaining, *later]
         left.sort(key=lambda job: job.position)
         return BatchResult(
             settled=[each for result in results for each in result.settled],
             unfinished=[job.item for job in left],
-            failed=[job.item for job, _ in self._errors],
+            failed=[job.item for job, _ in self._failed],
             skipped_rows=[each for result in results for each in result.skipped_rows],
             blocked_duplicates=[each for result in results for each in result.blocked_duplicates],
             joined_ready_lists=_add([result.joined_ready_lists for result in results]),
@@ -163,11 +198,12 @@ class Lanes:
     """The lanes of a consumer. Each starts when it is first needed.
 
     Attributes:
-        count: How many there may be.
+        run_size: How many slow commands a run of aggregates may have.
     """
 
     def __init__(self, shared: Shared, count: int) -> None:
-        self.count = count
+        self._count = Limit(count, FEWER_LANES_SECONDS)
+        self.run_size = Limit(SLOW_COMMANDS_IN_RUN, SMALLER_RUNS_SECONDS)
         self._shared = shared
         self._lanes: list[_Lane] = []
         self._has_shown_life = False
@@ -175,21 +211,32 @@ class Lanes:
         self._further_collision_seconds = 0.0
         self._has_reported_collisions = False
 
-    def run(self, work: Callable[[Shared], None], lane_count: int) -> None:
-        """Call a function in so many lanes, and wait for all of them."""
+    @property
+    def count(self) -> int:
+        """How many the next batch may use."""
+        return self._count.get()
+
+    def run[J: Job](self, round_: Round[J], lane_count: int) -> None:
+        """Let so many lanes work on a batch, and wait for all of them."""
         if lane_count <= 1:
-            work(self._shared)
+            round_.work(self._shared)
             return
         while len(self._lanes) < lane_count:
             self._lanes.append(_Lane(len(self._lanes) + 1, self._shared))
             self._shared.activity.add_lane(self._lanes[-1].running)
         busy_seconds = self._shared.activity.lane_seconds
         collision_seconds = self._shared.component.database.attendant.collision_seconds
-        self._run_in_threads(work, self._lanes[:lane_count])
+        self._run_in_threads(round_.work, self._lanes[:lane_count])
         self._note_collisions(
             self._shared.activity.lane_seconds - busy_seconds,
             self._shared.component.database.attendant.collision_seconds - collision_seconds,
         )
+        if round_.needs_fewer_lanes:
+            self._count.halve(lane_count)
+            self._shared.component.database.dispose()  # Others may need those connections.
+            log.warning(
+                "fewer lanes run for a while", lanes=self.count, because=str(round_.errors[-1])
+            )
 
     def _run_in_threads(self, work: Callable[[Shared], None], lanes: Sequence[_Lane]) -> None:
         self._is_aborted = False

@@ -9,19 +9,16 @@ from math import ceil, inf
 
 from domain.ids import aggregate_uuid
 from persistence.batches.proof.doubts import Verdict
-from persistence.engine.errors import TooMuchLoaded
+from persistence.engine.errors import TooMuchLoaded, TransactionConflict
 from worker.component import Component
 from worker.processing.builtin import is_builtin
 from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.forecasts import Forecasts
 from worker.processing.job_queue import Job, JobQueue
-from worker.processing.lanes import Lanes, Round, TooLargeForLane
+from worker.processing.lanes import Lanes, Limit, Round, TooLargeForLane
 from worker.processing.repetition import Plan
 from worker.processing.transaction import BatchResult, RunHandlers, Shared, run_transaction
 from worker.processing.wait_lists import wait_list_key
-
-# Fewer would pay for a transaction more often. More would hold the rows that lanes share longer.
-SLOW_COMMANDS_IN_RUN = 8
 
 
 def are_worth_lanes(forecasts: Forecasts, items: Iterable[DecodedMessage]) -> bool:
@@ -64,7 +61,7 @@ def _run_transaction(
         return run_transaction(shared, mode, items, plan)
     except TooMuchLoaded as error:
         if shared.lane_count > 1:  # The forecast is about the memory of the whole process.
-            raise TooLargeForLane(str(error)) from None
+            raise TooLargeForLane("An aggregate needs more memory than a lane has.") from error
         raise
 
 
@@ -76,10 +73,12 @@ def _apply_in_lanes(
     slow_key_count = len({job.keys for job in jobs if job.is_slow})
     lane_count = int(min(lanes.count, slow_key_count, forecasts.max_aggregates))
     key_count = min(len({key for job in jobs for key in job.keys}), forecasts.max_aggregates)
-    max_slow = SLOW_COMMANDS_IN_RUN if lane_count > 1 else inf
+    max_slow = lanes.run_size.get if lane_count > 1 else lambda: inf
     queue = JobQueue(jobs, ceil(key_count / max(1, lane_count)), max_slow)
-    round_ = Round(shared, queue, _AggregateRuns(mode))
-    lanes.run(round_.work, lane_count)
+    round_ = Round(shared, queue, _AggregateRuns(mode, lanes.run_size))
+    lanes.run(round_, lane_count)
+    if round_.errors:  # A run may have failed so late that its commands have not run singly yet.
+        forecasts.let_commit_alone([job.item for job in queue.remaining if job.is_alone])
     result = round_.result(BatchResult())
     # These waits have been for many small transactions, of which fewer commands would need fewer.
     return replace(result, waited_seconds=0.0)
@@ -111,13 +110,18 @@ def _keys_of(component: Component, item: DecodedMessage) -> set[Hashable]:
 
 
 class _AggregateRuns:
-    def __init__(self, mode: RunHandlers) -> None:
+    def __init__(self, mode: RunHandlers, run_size: Limit) -> None:
         self._mode = mode
+        self._run_size = run_size
 
     def apply(self, shared: Shared, run: Sequence[Job]) -> BatchResult:
-        return apply_in_one_thread(
-            shared, self._mode, _sharing_first(shared.planner.forecasts, run)
-        )
+        items = _sharing_first(shared.planner.forecasts, run)
+        try:
+            return apply_in_one_thread(shared, self._mode, items)
+        except TransactionConflict:
+            if len(run) > 1:  # Smaller runs lock fewer rows, for a shorter time.
+                self._run_size.halve(self._run_size.get())
+            raise
 
     def frees_keys(self, result: BatchResult) -> bool:
         return True  # Each run reads the wait lists anew.
