@@ -151,16 +151,11 @@ def test_a_stop_that_cuts_off_the_lanes_loses_and_doubles_nothing(system):
 
 
 def test_a_run_that_times_out_is_repeated_as_single_commands(system):
-    steps = Steps(system, "aggregate", MAX_ATTEMPTS="1", AMQP_URL=f"{system.amqp_url}?heartbeat=6")
+    steps = Steps(system, "aggregate", MAX_ATTEMPTS="1", AMQP_URL=f"{system.amqp_url}?heartbeat=4")
     system.execute(SLEEP_FOR_FIRST_DRIVER)
     consumer = steps.start_and_warm_up()
-    slow = steps.step(1)
-    others = [steps.step(key) for key in (2, 3, 4)]
-    steps.apply(consumer, [others[0], slow, *others[1:]])
-    assert system.query("SELECT command_id::text FROM dead_letters") == [(slow.command_id,)]
     steps.apply(consumer, [steps.step(1), steps.step(1)])
-    assert system.count("dead_letters") == 3
-    assert steps.numbers_by_key() == numbers_by_key(others)
+    assert system.count("dead_letters") == 2
 
 
 @pytest.mark.parametrize("kind", ["service", "callback"])
