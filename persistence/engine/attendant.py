@@ -24,6 +24,8 @@ from persistence.engine.errors import PersistenceError
 TICK_SECONDS = 0.025
 # Reading `pg_locks` briefly stops all who take locks. So it is done only for a slow statement.
 SLOW_STATEMENT_SECONDS = 0.04
+# A lane's transaction ends soon, and one that gave way to it would only have to be repeated.
+LANE_WAIT_SECONDS = 2.0
 IDLE_SECONDS = 1.0  # After so long without work, the thread ends, and its session with it.
 _CANCEL_TIMEOUT_SECONDS = 5.0
 _BLIND_SHARE_OF_DEADLINE = 0.8  # Our statement timeout, which fails a command, comes at 0.9.
@@ -45,7 +47,7 @@ _SELECT_WAITS = """
             )
             SELECT other FROM awaited
         ),
-        pg_blocking_pids(pid) && %(all_pids)s::int[]
+        pg_blocking_pids(pid) <@ %(all_pids)s::int[]
     ) ORDER BY waitstart), '[]')
     FROM locks AS waiting
     WHERE pid = ANY (%(pids)s) AND waitstart IS NOT NULL
@@ -93,12 +95,13 @@ class LockWait(NamedTuple):
     seconds: float
     holder: str | None
     is_deadlock: bool
-    is_collision: bool = False  # It waits for another transaction of this process.
+    is_collision: bool = False  # It waits only for other lanes.
 
 
 def is_too_long(wait: LockWait, watch: Watch) -> bool:
     """Tell whether a wait must end. In a deadlock, PostgreSQL might cancel the application."""
-    return wait.is_deadlock or wait.seconds > watch.patience or wait.holder in watch.long_holders
+    patience = max(watch.patience, LANE_WAIT_SECONDS) if wait.is_collision else watch.patience
+    return wait.is_deadlock or wait.seconds > patience or wait.holder in watch.long_holders
 
 
 class Attendant:

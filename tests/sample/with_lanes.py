@@ -76,6 +76,10 @@ def act(session, key, number, action):
         case "hold":
             add_to_total(session, 0)
             sleep(0.1)
+        case "hold for long":
+            add_to_total(session, 0)
+            meet(number)
+            sleep(0.6)
         case "hang with a lock":
             add_to_total(session, 0)
             meet(number)

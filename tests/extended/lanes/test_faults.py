@@ -192,3 +192,11 @@ def test_runs_get_smaller_after_a_deadlock(system):
     first_number = later[0].body["number"]
     sizes = f"SELECT count(*) FROM journal WHERE number >= {first_number} GROUP BY xmin::text"
     assert 1 < max(size for (size,) in system.query(sizes)) <= 4
+
+
+def test_a_lane_waits_for_another_longer_than_for_the_application(system):
+    steps = Steps(system, "service")
+    consumer = steps.start_and_warm_up()
+    steps.apply(consumer, [steps.step(1, "wait for the lock"), steps.step(2, "hold for long")])
+    assert system.query("SELECT amount FROM totals WHERE id = 0") == [(2,)]
+    assert system.query("SELECT last_value FROM journal_id_seq") == [(3 + 2,)], "none ran again"
