@@ -40,16 +40,16 @@ _SELECT_WAITS = """
             SELECT string_agg(virtualxid, ' ' ORDER BY virtualxid) FROM locks
             WHERE granted AND pid IN (SELECT unnest(pg_blocking_pids(waiting.pid)))
         ),
-        pid IN (
-            WITH RECURSIVE awaited (other) AS (
-                SELECT unnest(pg_blocking_pids(waiting.pid))
-                UNION SELECT unnest(pg_blocking_pids(other)) FROM awaited
-            )
-            SELECT other FROM awaited
-        ),
-        pg_blocking_pids(pid) <@ %(all_pids)s::int[]
+        coalesce(pid = ANY (others), false),
+        coalesce(others <@ %(all_pids)s::int[], false)
     ) ORDER BY waitstart), '[]')
-    FROM locks AS waiting
+    FROM locks AS waiting, LATERAL (
+        WITH RECURSIVE awaited (other) AS (
+            SELECT unnest(pg_blocking_pids(waiting.pid))
+            UNION SELECT unnest(pg_blocking_pids(other)) FROM awaited
+        )
+        SELECT array_agg(other) AS others FROM awaited
+    ) AS chain
     WHERE pid = ANY (%(pids)s) AND waitstart IS NOT NULL
         AND NOT (locktype = 'object' AND objid = 0)
 """
@@ -68,6 +68,7 @@ class Watch:
     Attributes:
         patience: The seconds for which it may wait for a lock.
         long_holders: Those who have outlasted a wait, and get no second. A batch shares this set.
+        lane_patience: The seconds for which it may wait for other lanes, if that is longer.
         driver: Its connection of psycopg or psycopg2.
         pid: The process of the server that runs it.
         ends_at: The time of `monotonic` at which its connection is cut, if it still waits.
@@ -79,6 +80,7 @@ class Watch:
 
     patience: float
     long_holders: set[str] = field(default_factory=set)
+    lane_patience: float = 0.0
     driver: Any = None
     pid: int = 0
     ends_at: float = inf
@@ -100,7 +102,7 @@ class LockWait(NamedTuple):
 
 def is_too_long(wait: LockWait, watch: Watch) -> bool:
     """Tell whether a wait must end. In a deadlock, PostgreSQL might cancel the application."""
-    patience = max(watch.patience, LANE_WAIT_SECONDS) if wait.is_collision else watch.patience
+    patience = max(watch.patience, watch.lane_patience) if wait.is_collision else watch.patience
     return wait.is_deadlock or wait.seconds > patience or wait.holder in watch.long_holders
 
 
@@ -177,7 +179,8 @@ class Attendant:
 
     def _read_waits(self, slow: list[Watch], watches: list[Watch]) -> list[LockWait] | None:
         pids = [watch.pid for watch in slow]
-        rows = self._query_value(_SELECT_WAITS, pids=pids, all_pids=[each.pid for each in watches])
+        all_pids = [watch.pid for watch in watches if watch.pid]
+        rows = self._query_value(_SELECT_WAITS, pids=pids, all_pids=all_pids)
         return None if rows is None else list(map(LockWait._make, rows))
 
     def _end_long_wait(self, slow: list[Watch], waits: list[LockWait] | None) -> None:

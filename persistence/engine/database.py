@@ -22,7 +22,7 @@ from persistence.config.environment import (
     working_folder,
 )
 from persistence.engine import errors, sessions
-from persistence.engine.attendant import Attendant, Watch
+from persistence.engine.attendant import LANE_WAIT_SECONDS, Attendant, Watch
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
 from persistence.engine.load_meter import LoadMeter
@@ -641,7 +641,10 @@ class Transaction(AbstractContextManager["Transaction"]):
         elif self.is_postgresql:
             self.set_lock_timeout(0)
             driver = self.driver
-            self._watch = driver.watch = Watch(seconds, driver=driver, pid=driver.server_pid)
+            lane_patience = min(LANE_WAIT_SECONDS, self.database.lock_wait_seconds)
+            self._watch = driver.watch = Watch(
+                seconds, lane_patience=lane_patience, driver=driver, pid=driver.server_pid
+            )
             self.database.attendant.add(self._watch)
 
     def _end_watch(self) -> None:

@@ -149,9 +149,12 @@ class HeldConnection:
     def _examine(self, driver: Any) -> Facts:
         was_idle = driver.info.transaction_status == TransactionStatus.IDLE
         facts = examination.examine_postgresql(self.database, driver, self._terms)
+        # After any rollback, psycopg forgets its prepared statements, which may be outdated.
         if not was_idle:  # A hook of the pool has begun the transaction, which must go on.
+            for verb in ("SAVEPOINT", "ROLLBACK TO", "RELEASE"):
+                driver.cursor().execute(f"{verb} examination")
             return facts._replace(pid=0)
-        driver.rollback()  # psycopg then forgets its prepared statements, which may be outdated.
+        driver.rollback()
         if facts.pid:
             parameters = {"is_local": False, "idle_timeout": facts.idle_timeout}
             driver.cursor().execute(_END_WITH_PROCESS, parameters)

@@ -173,6 +173,10 @@ engine = sa.create_engine(
 )
 
 
+if "WITH_HOOK" in os.environ:
+    sa.event.listen(engine, "checkout", lambda driver, *_: driver.execute("SET app.tenant = 1"))
+
+
 def on_message(channel, method, properties, body):
     with Session(engine) as session:
         act(session, **json.loads(body))

@@ -43,6 +43,9 @@ class TooLargeForLane(PersistenceError):
     """The aggregates of a run need more than its lane's share of the memory."""
 
 
+_SHORTAGES = (DatabaseUnavailable, TooLargeForLane)
+
+
 class _Aborted(Exception):
     """Ends a lane, because the main thread has to leave the batch."""
 
@@ -78,7 +81,7 @@ class Round[J: Job]:
     """The work of all lanes on one batch.
 
     Attributes:
-        errors: Those of all runs that have failed.
+        late_jobs: Those of the runs that have failed too late to be repeated as single commands.
     """
 
     def __init__(self, shared: Shared, queue: JobQueue[J], applier: RunApplier[J]) -> None:
@@ -87,14 +90,13 @@ class Round[J: Job]:
         self._ends_at = monotonic() + shared.max_seconds
         self._results: list[BatchResult] = []
         self._failed: list[tuple[J, PersistenceError]] = []  # each in a run by itself
-        self.errors: list[PersistenceError] = []
+        self._errors: list[PersistenceError] = []
+        self.late_jobs: list[J] = []
 
-    @property
-    def needs_fewer_lanes(self) -> bool:
-        """Whether a lane has got no connection, or too little memory."""
-        return any(
-            type(error) in (DatabaseUnavailable, TooLargeForLane) for _, error in self._failed
-        )
+    def find_shortage(self) -> PersistenceError | None:
+        """Return the error of a lane that has got no connection, or too little memory."""
+        errors = [error for _, error in self._failed]
+        return next((each for each in errors if type(each) in _SHORTAGES), None)
 
     def work(self, shared: Shared) -> None:
         """Apply runs in this thread, as far as the batch's limits allow."""
@@ -113,10 +115,12 @@ class Round[J: Job]:
         try:
             result = self._applier.apply(shared, run)
         except PersistenceError as error:
-            self.errors.append(error)
+            self._errors.append(error)
             if len(run) == 1:
                 self._failed.append((run[0], error))
                 self._queue.close()
+            elif monotonic() > self._ends_at:
+                self.late_jobs.extend(run)
             self._queue.give_back(run, [replace(job, is_alone=True) for job in run])
             return
         self._results.append(result)
@@ -134,10 +138,11 @@ class Round[J: Job]:
             PersistenceError: The database has failed, and no command was settled.
         """
         results = [earlier, *self._results]
-        errors = [error for error in self.errors if not isinstance(error, TooLargeForLane)]
+        errors = [error for error in self._errors if not isinstance(error, TooLargeForLane)]
         if errors and not any(results):
             raise errors[-1]
-        if errors and self._failed:  # Others are acknowledged first. A lasting error comes again.
+        if errors and (self._failed or self.late_jobs):
+            # The others must be acknowledged first. A lasting error comes again.
             log.warning("a batch ends early", error=str(errors[-1]))
         left: list[Job] = [*self._queue.remaining, *later]
         left.sort(key=lambda job: job.position)
@@ -231,12 +236,10 @@ class Lanes:
             self._shared.activity.lane_seconds - busy_seconds,
             self._shared.component.database.attendant.collision_seconds - collision_seconds,
         )
-        if round_.needs_fewer_lanes:
-            self._count.halve(lane_count)
+        if shortage := round_.find_shortage():
+            self._count.halve(self.count)
             self._shared.component.database.dispose()  # Others may need those connections.
-            log.warning(
-                "fewer lanes run for a while", lanes=self.count, because=str(round_.errors[-1])
-            )
+            log.warning("fewer lanes run for a while", lanes=self.count, because=str(shortage))
 
     def _run_in_threads(self, work: Callable[[Shared], None], lanes: Sequence[_Lane]) -> None:
         self._is_aborted = False

@@ -77,8 +77,8 @@ def _apply_in_lanes(
     queue = JobQueue(jobs, ceil(key_count / max(1, lane_count)), max_slow)
     round_ = Round(shared, queue, _AggregateRuns(mode, lanes.run_size))
     lanes.run(round_, lane_count)
-    if round_.errors:  # A run may have failed so late that its commands have not run singly yet.
-        forecasts.let_commit_alone([job.item for job in queue.remaining if job.is_alone])
+    if round_.late_jobs:  # Otherwise the same run might time out in each batch.
+        forecasts.let_commit_alone([job.item for job in round_.late_jobs])
     result = round_.result(BatchResult())
     # These waits have been for many small transactions, of which fewer commands would need fewer.
     return replace(result, waited_seconds=0.0)
@@ -116,11 +116,12 @@ class _AggregateRuns:
 
     def apply(self, shared: Shared, run: Sequence[Job]) -> BatchResult:
         items = _sharing_first(shared.planner.forecasts, run)
+        size = self._run_size.get()  # now, so that one lock that stops all lanes halves it once
         try:
             return apply_in_one_thread(shared, self._mode, items)
         except TransactionConflict:
             if len(run) > 1:  # Smaller runs lock fewer rows, for a shorter time.
-                self._run_size.halve(self._run_size.get())
+                self._run_size.halve(size)
             raise
 
     def frees_keys(self, result: BatchResult) -> bool:

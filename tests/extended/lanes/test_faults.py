@@ -158,9 +158,9 @@ def test_a_run_that_times_out_is_repeated_as_single_commands(system):
     assert system.count("dead_letters") == 2
 
 
-@pytest.mark.parametrize("kind", ["service", "callback"])
-def test_after_a_migration_the_connections_of_other_lanes_fail_no_attempt(system, kind):
-    steps = Steps(system, kind, MAX_ATTEMPTS="1")
+@pytest.mark.parametrize(("kind", "settings"), [("service", {}), ("callback", {"WITH_HOOK": "1"})])
+def test_after_a_migration_the_connections_of_other_lanes_fail_no_attempt(system, kind, settings):
+    steps = Steps(system, kind, MAX_ATTEMPTS="1", **settings)
     consumer = steps.start_and_warm_up()
     steps.apply(consumer, [steps.step(n % 40, "read") for n in range(120)])
     system.execute("ALTER TABLE totals ALTER amount TYPE bigint")
@@ -195,8 +195,20 @@ def test_runs_get_smaller_after_a_deadlock(system):
 
 
 def test_a_lane_waits_for_another_longer_than_for_the_application(system):
-    steps = Steps(system, "service")
+    steps = Steps(system, "aggregate")
     consumer = steps.start_and_warm_up()
     steps.apply(consumer, [steps.step(1, "wait for the lock"), steps.step(2, "hold for long")])
     assert system.query("SELECT amount FROM totals WHERE id = 0") == [(2,)]
     assert system.query("SELECT last_value FROM journal_id_seq") == [(3 + 2,)], "none ran again"
+
+
+def test_lanes_that_queue_for_a_row_of_the_application_do_not_collide(system):
+    port = find_free_port()
+    steps = Steps(system, "aggregate", HTTP_PORT=str(port))
+    consumer = steps.start_and_warm_up()
+    with system.locked_row("totals", 0):
+        steps.send_to(consumer, [steps.step(key, "hold") for key in range(4)])
+        wait_for(lambda: system.count("retries"), "a command that has given way", TIMEOUT_SECONDS)
+        assert metric(port, "lane_collision_seconds_total") == 0
+    steps.wait_until_ended()
+    assert system.query("SELECT amount FROM totals WHERE id = 0") == [(4,)]
