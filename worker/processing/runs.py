@@ -1,6 +1,6 @@
 """Decides which commands of aggregates go to lanes, and applies each run in one transaction."""
 
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
@@ -115,7 +115,7 @@ class _AggregateRuns:
         self._run_size = run_size
 
     def apply(self, shared: Shared, run: Sequence[Job]) -> BatchResult:
-        items = _sharing_first(shared.planner.forecasts, run)
+        items = _sharing_last(shared.planner.forecasts, run)
         size = self._run_size.get()  # now, so that one lock that stops all lanes halves it once
         try:
             return apply_in_one_thread(shared, self._mode, items)
@@ -128,15 +128,18 @@ class _AggregateRuns:
         return True  # Each run reads the wait lists anew.
 
 
-def _sharing_first(forecasts: Forecasts, run: Sequence[Job]) -> MessageBatch:
-    """Let commands that can share a segment pass those that run alone, unless they share a key."""
-    first: list[DecodedMessage] = []
-    later: list[DecodedMessage] = []
-    later_keys: set[Hashable] = set()
-    for job in run:
-        if forecasts.has_verdict(job.item, Verdict.RUNS_ALONE) or later_keys & job.keys:
-            later.append(job.item)
-            later_keys |= job.keys
+def _sharing_last(forecasts: Forecasts, run: Sequence[Job]) -> MessageBatch:
+    """Let commands that run alone pass the others, unless they have a common key.
+
+    The others then share one segment, and keep the rows that they lock for the shortest time.
+    """
+    first: deque[DecodedMessage] = deque()
+    last: deque[DecodedMessage] = deque()
+    first_keys: set[Hashable] = set()
+    for job in reversed(run):
+        if forecasts.has_verdict(job.item, Verdict.RUNS_ALONE) or first_keys & job.keys:
+            first.appendleft(job.item)
+            first_keys |= job.keys
         else:
-            first.append(job.item)
-    return first + later
+            last.appendleft(job.item)
+    return [*first, *last]
