@@ -33,7 +33,7 @@ from worker.processing.locks.lock_policy import (
 from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.recorder import Observer
 from worker.processing.repetition import Plan, Planner
-from worker.processing.runs import apply_in_one_thread, apply_with_lanes, are_worth_lanes
+from worker.processing.runs import apply_in_lanes, are_worth_lanes, count_for_main_thread
 from worker.processing.sorting import count_within_random_ids, cut_batch, sort
 from worker.processing.transaction import (
     BatchResult,
@@ -110,6 +110,11 @@ class Processor:
     def _may_use_lanes(self, lock_policy: LockPolicy) -> bool:
         return self._lanes.count > 1 and lock_policy.suits_lanes
 
+    def _count_for_main_thread(self, items: MessageBatch, lock_policy: LockPolicy) -> int:
+        if not self._may_use_lanes(lock_policy):
+            return len(items)
+        return count_for_main_thread(self._shared.planner.forecasts, items)
+
     # Operations
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
@@ -120,10 +125,12 @@ class Processor:
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
             if cut.are_of_services:
                 result = run_jobs(shared, self._lanes, mode, sort(shared, mode, decoded))
-            elif self._may_use_lanes(lock_policy):
-                result = apply_with_lanes(shared, self._lanes, mode, decoded)
+            elif (count := self._count_for_main_thread(decoded, lock_policy)) or not decoded:
+                run = partial(run_transaction, shared, mode)
+                result, rest = shared.planner.run(decoded[:count], run)  # It may repeat that.
+                result = result.with_rest([*rest, *decoded[count:]])
             else:
-                result = apply_in_one_thread(shared, mode, decoded)
+                result = apply_in_lanes(shared, self._lanes, mode, decoded)
         return result.with_rest(cut.rest)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
@@ -138,7 +145,9 @@ class Processor:
             wait = decisions.wait_as_suspected_poison(self._component.database.now())
             mode = DryRun(WAIT_FOR_LOCKS, partial(decisions.decide_deferred, wait=wait))
         with self._counting_crashes(cut.commands) as decoded, self._batch_span(cut.commands):
-            return apply_in_one_thread(self._shared, mode, decoded)
+            run = partial(run_transaction, self._shared, mode)
+            result, _ = self._shared.planner.run(decoded, run)
+            return result
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""

@@ -35,41 +35,19 @@ def _may_run_in_lane(item: DecodedMessage) -> bool:
     return not (item.has_random_id or is_builtin(item))
 
 
-def apply_with_lanes(
-    shared: Shared, lanes: Lanes, mode: RunHandlers, items: MessageBatch
-) -> BatchResult:
-    """Apply the first commands: in lanes if that pays. Raises `PersistenceError`."""
+def count_for_main_thread(forecasts: Forecasts, items: MessageBatch) -> int:
+    """Count the first commands that no lane may run, or all if lanes would not pay after those."""
     count = len(list(takewhile(lambda item: not _may_run_in_lane(item), items)))
-    if not are_worth_lanes(shared.planner.forecasts, items[count:]):
-        return apply_in_one_thread(shared, mode, items)
-    if count:
-        return apply_in_one_thread(shared, mode, items[:count]).with_rest(items[count:])
-    taken = list(takewhile(_may_run_in_lane, items))
-    return _apply_in_lanes(shared, lanes, mode, taken).with_rest(items[len(taken) :])
+    return count if are_worth_lanes(forecasts, islice(items, count, None)) else len(items)
 
 
-def apply_in_one_thread(shared: Shared, mode: RunHandlers, items: MessageBatch) -> BatchResult:
-    """Apply the first commands in one transaction, which is repeated if a shortcut fails."""
-    result, rest = shared.planner.run(items, partial(_run_transaction, shared, mode))
-    return result.with_rest(rest)
-
-
-def _run_transaction(
-    shared: Shared, mode: RunHandlers, items: MessageBatch, plan: Plan
-) -> BatchResult:
-    try:
-        return run_transaction(shared, mode, items, plan)
-    except TooMuchLoaded as error:
-        if shared.lane_count > 1:  # The forecast is about the memory of the whole process.
-            raise TooLargeForLane("An aggregate needs more memory than a lane has.") from error
-        raise
-
-
-def _apply_in_lanes(
+def apply_in_lanes(
     shared: Shared, lanes: Lanes, mode: RunHandlers, items: MessageBatch
 ) -> BatchResult:
+    """Apply commands, up to the first that needs the main thread. Raises `PersistenceError`."""
     forecasts = shared.planner.forecasts
-    jobs = _create_jobs(shared.component, forecasts, items)
+    taken = list(takewhile(_may_run_in_lane, items))
+    jobs = _create_jobs(shared.component, forecasts, taken)
     slow_key_count = len({job.keys for job in jobs if job.is_slow})
     lane_count = int(min(lanes.count, slow_key_count, forecasts.max_aggregates))
     key_count = min(len({key for job in jobs for key in job.keys}), forecasts.max_aggregates)
@@ -81,7 +59,7 @@ def _apply_in_lanes(
         forecasts.let_commit_alone([job.item for job in round_.late_jobs])
     result = round_.result(BatchResult())
     # These waits have been for many small transactions, of which fewer commands would need fewer.
-    return replace(result, waited_seconds=0.0)
+    return replace(result, waited_seconds=0.0).with_rest(items[len(taken) :])
 
 
 def _create_jobs(component: Component, forecasts: Forecasts, items: MessageBatch) -> list[Job]:
@@ -118,14 +96,26 @@ class _AggregateRuns:
         items = _sharing_last(shared.planner.forecasts, run)
         size = self._run_size.get()  # now, so that one lock that stops all lanes halves it once
         try:
-            return apply_in_one_thread(shared, self._mode, items)
+            result, rest = shared.planner.run(items, partial(_run_transaction, shared, self._mode))
         except TransactionConflict:
             if len(run) > 1:  # Smaller runs lock fewer rows, for a shorter time.
                 self._run_size.halve(size)
             raise
+        return result.with_rest(rest)
 
     def frees_keys(self, result: BatchResult) -> bool:
         return True  # Each run reads the wait lists anew.
+
+
+def _run_transaction(
+    shared: Shared, mode: RunHandlers, items: MessageBatch, plan: Plan
+) -> BatchResult:
+    try:
+        return run_transaction(shared, mode, items, plan)
+    except TooMuchLoaded as error:
+        if shared.lane_count > 1:  # The forecast is about the memory of the whole process.
+            raise TooLargeForLane("An aggregate needs more memory than a lane has.") from error
+        raise
 
 
 def _sharing_last(forecasts: Forecasts, run: Sequence[Job]) -> MessageBatch:

@@ -27,6 +27,6 @@ def test_the_running_command_is_described_with_its_type_and_aggregate(sqlite):
     thing_id = BatchHarness(sqlite).thing()
     activity = Activity()
     seen = []
-    own = component(sqlite, lambda *_: seen.append(activity.describe_command()))
+    own = component(sqlite, lambda *_: seen.append(activity.running.describe()))
     Processor(own, activity=activity).apply([read(UPDATE, update(thing_id, "blue"))])
     assert (seen[0].command_type, seen[0].aggregate_id) == (UPDATE, str(thing_id))
