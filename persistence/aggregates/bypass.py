@@ -36,7 +36,7 @@ class Bypass:
         self._noticed: list[str] = []
 
     def forbid(self) -> None:
-        """Have the ORM load and write all further classes, as in a batch that nobody repeats."""
+        """Use the ORM for all further classes, because this batch cannot be repeated."""
         self._is_allowed = False
 
     def admits(self, dto_class: type) -> bool:
@@ -58,7 +58,7 @@ class Bypass:
                 self._give_up(each.dto_class)
 
     def note_use(self, use: SessionUse) -> None:
-        """Look at what a command or a factory has just done with the session."""
+        """Give up each class whose DTOs a command or a factory may need in the session."""
         for dto_class, mapper in self._mappers.items():
             if _may_reach_objects(use, mapper):
                 self._give_up(dto_class)
@@ -86,7 +86,7 @@ class Bypass:
 
 
 def marks(dto_class: Any) -> dict[str, Any]:
-    """Return what this process has learned about a class. Threads only ever add to it."""
+    """Return this process's marks on a class. Threads only ever add marks."""
     info: dict[str, Any] = sa.inspect(dto_class).column_attrs["id"].info
     return info
 

@@ -114,7 +114,7 @@ class Hold(ABC):
 
     @abstractmethod
     def close(self) -> None:
-        """Close what has taken part, after the hooks or after a failure."""
+        """Close the command's sessions or pooled connection, after its hooks or a failure."""
 
     def _explain(self, error: Exception) -> Exception:
         explained = self.connection.explain(error)

@@ -165,7 +165,7 @@ def _add[T](counters: Sequence[Counter[T]]) -> Counter[T]:
 
 
 class _Lane:
-    """A thread, and what it keeps from batch to batch.
+    """A thread with its own catalogue and running command.
 
     It lives as long as its process, since a project may keep a connection for each thread.
     """
@@ -193,7 +193,8 @@ class _Lane:
 def _fulfil(work: Callable[[], None], future: Future[None]) -> None:
     try:
         work()
-    except BaseException as error:  # The main thread raises it.
+    # Any uncaught error would leave the main thread waiting forever. That thread raises it again.
+    except BaseException as error:  # Project code can raise anything.
         future.set_exception(error)
     else:
         future.set_result(None)

@@ -42,7 +42,7 @@ class Cut(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ServiceJob(Job):
-    """A command whose handler is to run. Its only key is `key`, that of its wait list."""
+    """A service's command that needs its handler. `key` names its wait list."""
 
     service: Service
     key: UUID
