@@ -99,6 +99,11 @@ def aggregate_uuid(aggregate_type: str, aggregate_id: AggregateId) -> UUID:
     return UUID(int=bits & ~_VERSION_AND_VARIANT_MASK | _VERSION_8_AND_VARIANT)
 
 
+def ordering_key_uuid(key: str) -> UUID:
+    """Return the UUID that stands for a task's ordering key. This function must never change."""
+    return UUID(int=_hash_to_128_bits("ordering key", key))
+
+
 def may_be_hashed_id(value: UUID) -> bool:
     """Tell whether a UUID has the form that `aggregate_uuid` gives to an integer or text id."""
     return value.int & _VERSION_AND_VARIANT_MASK == _VERSION_8_AND_VARIANT

@@ -146,6 +146,15 @@ class Task(InternalCommand):
         ```
     """
 
+    def ordering_key(self) -> str | None:
+        """Return a text such as `f"file {self.path}"`, or None for a task without an order.
+
+        Tasks with equal texts run one at a time, in the order in which they were committed,
+        whatever their classes and handlers. The method is called once, when the task is stored. If
+        it raises, the attempt that has added the task fails.
+        """
+        return None
+
 
 @message
 class RunSchedule(InternalCommand):

@@ -62,6 +62,7 @@ TRIED_TASK_SQL = (
 # A prime, so that the sample is not in step with commands that each store the same few rows.
 ROWS_PER_SAMPLED_ROW = 257
 SAMPLED_ROW_SQL = f"id % {ROWS_PER_SAMPLED_ROW} = 0"
+TASK_ORDER_TRIGGERS = ("task_joins_key", "task_leaves_key")  # on `retries`
 
 
 class IndexedType(FunctionElement[str]):
@@ -278,11 +279,23 @@ retries = _table_with_serial_id(
     # A task has neither `line` nor `joins`, so that no consumer takes it.
     sa.Column("task_type", sa.Text),
     #: The time from which it can be claimed. While an attempt runs, this is the end of its lease.
+    #: It is the year 9000 while an earlier task has the same key.
     sa.Column("task_due_at", Timestamp),
     #: The id of the latest claim, until the end of its attempt is recorded.
     sa.Column("task_lease", sa.Uuid),
     #: When it was first claimed. `retry_for` counts from here.
     sa.Column("task_began_at", Timestamp),
+    #: The hash of a task's ordering key, and its position among the tasks of that key.
+    # `TASK_ORDER_TRIGGERS` set the position, and the due time of each task but the first.
+    sa.Column("task_key", sa.Uuid),
+    sa.Column("task_position", sa.BigInteger),
+    sa.Index(
+        "ix_retries_task_order",
+        "component",
+        "task_key",
+        "task_position",
+        **_partial_index_options("task_position IS NOT NULL"),
+    ),
     sa.Index(
         "ix_retries_tasks",
         "component",

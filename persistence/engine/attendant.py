@@ -30,7 +30,8 @@ IDLE_SECONDS = 1.0  # After so long without work, the thread ends, and its sessi
 _CANCEL_TIMEOUT_SECONDS = 5.0
 _BLIND_SHARE_OF_DEADLINE = 0.8  # Our statement timeout, which fails a command, comes at 0.9.
 
-# A commit that queues behind others that notify waits for the database 0, and is left alone.
+# A commit that queues behind other commits is left alone. Behind those that notify, it waits for
+# the database 0. Behind those that order tasks, it waits for the lock of migration c040.
 _SELECT_WAITS = """
     WITH locks AS MATERIALIZED (SELECT * FROM pg_locks)
     SELECT coalesce(json_agg(json_build_array(
@@ -52,6 +53,7 @@ _SELECT_WAITS = """
     ) AS chain
     WHERE pid = ANY (%(pids)s) AND waitstart IS NOT NULL
         AND NOT (locktype = 'object' AND objid = 0)
+        AND NOT (locktype = 'advisory' AND objsubid = 2 AND classid = 1952543595)
 """
 _NOTIFY = """
     SELECT count(pg_notify(channel, payload))

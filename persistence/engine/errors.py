@@ -373,6 +373,11 @@ def code_of_database(error: BaseException) -> str:
     return _database_error_code(error) or ""
 
 
+def constraint_of(error: BaseException) -> str | None:
+    """Return the name of the constraint that an error of PostgreSQL's drivers is about."""
+    return _postgresql_error_field(error, "constraint_name")
+
+
 def is_ctrl_c(error: BaseException) -> bool:
     """Tell whether a person may have interrupted. A service handles that signal itself."""
     is_interrupt = issubclass(type(error), KeyboardInterrupt)

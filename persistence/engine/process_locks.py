@@ -78,7 +78,34 @@ def create_inter_process_lock(
     """
     if database.is_postgresql:
         return _AdvisoryLock(connection, name)
-    return FileLock(Path(f"{sqlite_file_path(connection)}.{name}.lock"))
+    return FileLock(_path_of_lock(connection, name))
+
+
+def is_lock_held(database: Database, name: str) -> bool:
+    """Tell whether some session or process holds a lock. May raise `PersistenceError`."""
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        return create_inter_process_lock(database, connection, name).is_held()
+
+
+def list_file_locks(database: Database, prefix: str) -> list[str]:
+    """Return what follows the prefix in the names of the locks that have a file, on SQLite."""
+    if database.is_postgresql:
+        return []
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        path = _path_of_lock(connection, prefix)
+        names = (each.stem for each in path.parent.iterdir() if each.suffix == path.suffix)
+        return [name.removeprefix(path.stem) for name in names if name.startswith(path.stem)]
+
+
+def remove_file_lock(database: Database, name: str) -> None:
+    """Remove the file of a lock that nobody will take again, on SQLite."""
+    if not database.is_postgresql:
+        with translate_driver_errors(), database.autocommit_connection() as connection:
+            _path_of_lock(connection, name).unlink(missing_ok=True)
+
+
+def _path_of_lock(connection: Connection, name: str) -> Path:
+    return Path(f"{sqlite_file_path(connection)}.{name}.lock")
 
 
 class _AdvisoryLock(InterProcessLock):
@@ -127,9 +154,11 @@ class FileLock(InterProcessLock):
         return _try_flock(self._file, fcntl.LOCK_EX)
 
     def is_held(self) -> bool:
-        if not self._path.exists():
+        try:
+            descriptor = os.open(self._path, os.O_RDONLY | _LOCK_FILE_OPEN_FLAGS)
+        except FileNotFoundError:
             return False
-        with os.fdopen(os.open(self._path, os.O_RDONLY | _LOCK_FILE_OPEN_FLAGS), "rb") as file:
+        with os.fdopen(descriptor, "rb") as file:
             return not _try_flock(file, fcntl.LOCK_SH)
 
     def release(self) -> None:
@@ -205,6 +234,16 @@ class LockSession:
                 self._require_same_session()
                 self._configure_session()
             return True
+
+    def acquire_for_life(self, name: str) -> bool:
+        """Try to take a lock that stays while this process is frozen; return False if held."""
+        is_acquired = self.acquire(name)
+        if is_acquired and self._database.is_postgresql:
+            with self._translating_errors():
+                self._connection.execute(text("SET idle_session_timeout = 0"))
+                # It would also end the session once unread notifications have filled the socket.
+                self._connection.execute(text("SET tcp_user_timeout = 0"))
+        return is_acquired
 
     def is_held_by_another(self) -> bool:
         """Tell whether another session holds the connection's own lock."""

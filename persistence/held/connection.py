@@ -14,6 +14,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import CommandLocked, NotReproducible, PersistenceError
 from persistence.held import examination
 from persistence.held.examination import Facts, Terms
+from persistence.tables import TASK_ORDER_TRIGGERS
 
 AUTOCOMMIT_MESSAGE = (
     "The code uses AUTOCOMMIT, but a command is one transaction. Remove that, or move the work to"
@@ -28,6 +29,10 @@ _REAL_CURSOR_MESSAGE = (
     "A function of psycopg2 needs the driver's own connection or cursor, which a command does not"
     " get. Turn composed SQL into text by `cursor.mogrify(query)` first. Register types for all"
     " connections, or in the engine's `connect` hook."
+)
+_KEYED_TASK_MESSAGE = (
+    "A task with an ordering key can only be added at the isolation level READ COMMITTED. Add a"
+    " follow-up command instead, whose handler adds the task."
 )
 _LOCK_MESSAGE = "Its SQL has met a lock of another transaction."
 _MARK = "is_from_held_connection"
@@ -270,6 +275,8 @@ class HeldConnection:
             self.end_later(errors.to_persistence_error(error))
         elif code in _OWN_TRANSACTION_CODES:
             self.end_later(NotReproducible(_NOT_FIRST_MESSAGE))
+        elif errors.constraint_of(error) in TASK_ORDER_TRIGGERS:
+            self.end_later(NotReproducible(_KEYED_TASK_MESSAGE))
 
     def _classify(self, error: Exception) -> type[PersistenceError]:
         if self._is_lost():

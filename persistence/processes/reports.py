@@ -16,7 +16,7 @@ from time import time
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import case, select
+from sqlalchemy import bindparam, case, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
@@ -53,6 +53,11 @@ PROCESS_PERSONAL_DATA = RedactableData(process_table)
 _process_table_columns = process_table.c
 _COMMAND_DETAILS = ("command_type", "aggregate_type", "aggregate_id")
 _UNLISTED_COLUMNS = ("component", "token", "hung_stack")
+_SELECT_TASK_PROCESS_SIGNS = select_filtered_by_component(
+    process_table, *_process_table_columns["id", "seen_at", "has_stopped"]
+).where(
+    _process_table_columns.role == ROLE_TASKS, _process_table_columns.seen_at > bindparam("since")
+)
 
 
 class EventArrivals(NamedTuple):
@@ -412,6 +417,27 @@ def read_task_process_ids(database: Database, component_name: str) -> set[UUID]:
     query = select_filtered_by_component(process_table, _process_table_columns.id)
     query = query.where(_process_table_columns.role == ROLE_TASKS)
     return {row.id for row in database.read(query, {"component": component_name})}
+
+
+class TaskProcessSign(NamedTuple):
+    """The latest report of a task process. It is recent unless the next one is overdue."""
+
+    id: UUID
+    is_recent: bool
+    has_stopped: bool
+
+
+def read_task_process_signs(
+    database: Database, component_name: str, within: float
+) -> list[TaskProcessSign]:
+    """Return the task processes that have reported in the last `within` seconds."""
+    now = database.now()
+    overdue_before = now - timedelta(seconds=STATUS_OVERDUE_SECONDS)
+    parameters = {"component": component_name, "since": now - timedelta(seconds=within)}
+    return [
+        TaskProcessSign(row.id, row.seen_at > overdue_before, row.has_stopped)
+        for row in database.read(_SELECT_TASK_PROCESS_SIGNS, parameters)
+    ]
 
 
 def list_processes(

@@ -1,10 +1,10 @@
 """How the columns of the table `retries`, and the `retry-` headers, encode a waiting command.
 
-| Kind       | `line` | `joins`     | `due_at`           | `task_due_at` |
-|------------|--------|-------------|--------------------|---------------|
-| `InList`   | key    | NULL        | its time, or never | NULL          |
-| `Dated`    | NULL   | key or NULL | its date           | NULL          |
-| `TaskWait` | NULL   | NULL        | never              | its time      |
+| Kind       | `line` | `joins`     | `due_at`           | `task_due_at`      |
+|------------|--------|-------------|--------------------|--------------------|
+| `InList`   | key    | NULL        | its time, or never | NULL               |
+| `Dated`    | NULL   | key or NULL | its date           | NULL               |
+| `TaskWait` | NULL   | NULL        | never              | its time, or never |
 
 Other releases read the same rows, so none of this may change. No other module knows the names of
 the headers: `RetryHeaders` and `decode_origin` read them, and `encode_headers` writes them.
@@ -77,7 +77,7 @@ def decode_row(values: Sequence[Any]) -> WaitingCommand:
     line, place, joins, due_at, task_due_at, task_lease, task_began_at = values[7:14]
     wait: WaitKind
     if task_due_at:
-        wait = TaskWait(task_due_at, task_lease, task_began_at)
+        wait = TaskWait(task_due_at, task_lease, task_began_at, task_due_at == NEVER_DUE_TIMESTAMP)
     elif line:
         wait = InList(line, place or 0, None if due_at == NEVER_DUE_TIMESTAMP else due_at)
     else:
@@ -103,6 +103,7 @@ def encode_row(command: NewWaitingCommand, wait: WaitKind, reason: Reason, place
         "joins": None,
         "task_type": None,
         "task_due_at": None,
+        "task_key": None,
     }
     match wait:
         case InList():
@@ -110,7 +111,9 @@ def encode_row(command: NewWaitingCommand, wait: WaitKind, reason: Reason, place
         case Dated():
             row.update(joins=wait.key, due_at=wait.due_at)
         case TaskWait():
-            row.update(task_type=command.message.properties["type"], task_due_at=wait.due_at)
+            properties = command.message.properties
+            key = RetryHeaders(properties.get("headers", {})).ordering_key
+            row.update(task_type=properties["type"], task_due_at=wait.due_at, task_key=key)
     return row
 
 
@@ -147,6 +150,7 @@ _COMMAND = "retry-command"  # the JSON of its command, which has only an id and 
 _INTERNAL = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 # In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
 _DEFAULTS = "retry-defaults"
+_ORDERING_KEY = "retry-key"  # in a stored task: the hash of its ordering key
 _LAST = "retry-last"  # in a stored task: a `LastAttempt`
 # In the dead letter of a task, and so in its replay: its give-up task has been stored.
 _GIVEN_UP = "retry-given-up"
@@ -157,7 +161,7 @@ _ERROR = "retry-error"
 # In a replayed command: the time of its first attempt, and the id of its first dead letter.
 _REPLAY_ORDER = "retry-origin"
 
-_OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _QUEUE, _EVENT, _INTERNAL)
+_OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _QUEUE, _EVENT, _INTERNAL, _ORDERING_KEY)
 _OF_COMMANDS = (
     *(_ATTEMPT, _FIRST, _HISTORY, _REPLAY_ORDER, *_OF_ORIGIN),
     *(_DEFAULTS, _LAST, _GIVEN_UP, _GIVE_UP_REASON, _ERROR, _PUBLISHED_REPLY_TO),
@@ -206,6 +210,15 @@ class RetryHeaders:
     @property
     def replay_order(self) -> str | None:
         return self._headers.get(_REPLAY_ORDER)
+
+    @property
+    def ordering_key(self) -> UUID | None:
+        if _ORDERING_KEY not in self._headers:
+            return None
+        try:
+            return UUID(str(self._headers[_ORDERING_KEY]))
+        except ValueError:
+            return None
 
     @property
     def last_attempt(self) -> LastAttempt:
@@ -292,6 +305,7 @@ class _Changes(TypedDict, total=False):
     earlier_error: Annotated[str, _ERROR]
     replay_order: Annotated[str, _REPLAY_ORDER]
     last_attempt: Annotated[LastAttempt, _LAST]
+    ordering_key: Annotated[str, _ORDERING_KEY]
     default_paths: Annotated[str, _DEFAULTS]
     published_type: Annotated[str | None, _PUBLISHED_TYPE]
     published_reply_to: Annotated[str, _PUBLISHED_REPLY_TO]
@@ -358,6 +372,10 @@ def without_failures(headers: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in headers.items() if name not in names}
 
 
+def without_ordering_key(headers: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in headers.items() if name != _ORDERING_KEY}
+
+
 def role_in_search(name: str) -> HeaderRole | None:
     """Return how `forget` treats one of these headers; None for any other header."""
     roles = {
@@ -413,6 +431,7 @@ MAY_HAVE_RUN_CONDITION = IS_TASK & sa.or_(
     IS_REPLAYED,
 )
 HAS_DUE_TIME = retries.c.due_at != NEVER_DUE_TIMESTAMP
+IS_BLOCKED_TASK = retries.c.task_due_at == NEVER_DUE_TIMESTAMP  # by an earlier one of its key
 NEXT_TIME = sa.func.coalesce(retries.c.task_due_at, retries.c.due_at)
 LIST_KEY = sa.func.coalesce(retries.c.line, retries.c.joins)
 MESSAGE_TYPE = retries.c.properties["type"].as_string()

@@ -6,7 +6,7 @@ followed by its `Dated` commands whose date has come, ordered by date. The key o
 """
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 from enum import IntEnum, StrEnum
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -55,11 +55,16 @@ class TaskWait(NamedTuple):
         due_at: The time from which it can be claimed. During an attempt, the end of the lease.
         lease_id: The id of the latest claim, until the result of that attempt is recorded.
         began_at: When it was first claimed.
+        is_blocked: Whether it waits for an earlier task with its ordering key.
     """
 
     due_at: datetime
     lease_id: UUID | None = None
     began_at: datetime | None = None
+    is_blocked: bool = False
+
+    def is_running(self, now: datetime) -> bool:
+        return self.lease_id is not None and self.due_at > now
 
 
 WaitKind = InList | Dated | TaskWait
@@ -221,3 +226,7 @@ class WaitingCommand(NamedTuple):
 def place_at(moment: datetime) -> int:
     """Return the place in a wait list that stands for this time."""
     return int(moment.timestamp() * 1_000_000)
+
+
+def time_of_place(place: int) -> datetime:
+    return datetime.fromtimestamp(place / 1_000_000, UTC)

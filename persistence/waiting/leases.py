@@ -1,8 +1,8 @@
-"""The lease under which a process runs tasks. Its id tells which process that is."""
+"""The lease under which a process runs tasks. Its id tells its *owner*, which is that process."""
 
 from collections.abc import Collection
 from datetime import datetime
-from typing import NamedTuple
+from typing import NamedTuple, NewType
 from uuid import UUID, uuid4
 
 from persistence.engine.database import Database
@@ -14,6 +14,8 @@ from persistence.processes.reports import (
 
 _SHARED_BYTE_COUNT = 8  # The id of a lease begins as that of its process does.
 
+Owner = NewType("Owner", str)
+
 
 class Lease(NamedTuple):
     """The right to run tasks until `ends_at`. All tasks of one claim share the `id`."""
@@ -23,7 +25,16 @@ class Lease(NamedTuple):
 
 
 def new_lease_id(process_id: UUID) -> UUID:
-    return UUID(bytes=_beginning(process_id) + uuid4().bytes[_SHARED_BYTE_COUNT:])
+    return UUID(bytes=process_id.bytes[:_SHARED_BYTE_COUNT] + uuid4().bytes[_SHARED_BYTE_COUNT:])
+
+
+def owner_of(process_or_lease_id: UUID) -> Owner:
+    return Owner(process_or_lease_id.bytes[:_SHARED_BYTE_COUNT].hex())
+
+
+def owner_lock_prefix(component_name: str) -> str:
+    """Return what precedes the owner in the name of the lock that it holds while it lives."""
+    return f"{component_name}.tasks."
 
 
 def find_abandoned_leases(
@@ -37,9 +48,5 @@ def find_abandoned_leases(
     if known_ids and not running:  # This also covers a lease that names no process.
         return set(lease_ids)
     ended_ids = known_ids - {process.id for process in running}
-    ended_beginnings = set(map(_beginning, ended_ids))
-    return {each for each in lease_ids if _beginning(each) in ended_beginnings}
-
-
-def _beginning(any_id: UUID) -> bytes:
-    return any_id.bytes[:_SHARED_BYTE_COUNT]
+    ended_owners = set(map(owner_of, ended_ids))
+    return {each for each in lease_ids if owner_of(each) in ended_owners}

@@ -36,6 +36,7 @@ from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, Backlo
 from worker.runtime.exceptions import (
     BrokerUnavailable,
     EventLoopBlocked,
+    LeaseLost,
     SettingsError,
     TaskThreadsStuck,
 )
@@ -158,7 +159,7 @@ def run_tasks(**supervisor_options: Any) -> None:
     """Run the stored tasks in this process until it is stopped."""
     try:
         _run_with_metrics_and_watchdog(TaskProcess, ROLE_TASKS, "tasks", **supervisor_options)
-    except (TaskThreadsStuck, EventLoopBlocked) as error:
+    except (TaskThreadsStuck, EventLoopBlocked, LeaseLost) as error:
         report_fatal_error(error)
         exit_immediately(HUNG_EXIT_CODE)
 

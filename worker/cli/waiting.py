@@ -264,9 +264,7 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
             commands = format_count_with_noun(len(ids), "command")
             require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
         unchanged_ids = actions.reschedule(ids, to, **selection.filters)
-        running_count = actions.waiting.count_in_state(unchanged_ids, WaitState.RUNNING)
-        if running_count and not selection.ids:
-            click.echo(f"Skipped {format_count_with_noun(running_count, 'running task')}.")
+        _report_running_tasks(actions, selection, unchanged_ids)
         _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
         verb = "Due now:" if to is None else "Moved"
         click.echo(f"{verb} {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
@@ -290,6 +288,14 @@ def _check_planned_commands(
     click.echo(notice)
 
 
+def _report_running_tasks(
+    actions: OperatorActions, selection: _WaitingCommandSelection, unchanged_ids: Sequence[UUID]
+) -> None:
+    count = actions.waiting.count_in_state(unchanged_ids, WaitState.RUNNING)
+    if count and not selection.ids:
+        click.echo(f"Skipped {format_count_with_noun(count, 'running task')}.")
+
+
 def _report_paused_tasks(count: int) -> None:
     if count:
         counted = format_count_with_noun(count, "task")
@@ -310,6 +316,7 @@ def cancel_commands(**options: Any) -> None:
             require_confirmation(f"Cancel {format_count_with_noun(len(ids), 'command')}?")
         with printing.console.status("Cancelling"):
             unchanged_ids = actions.cancel(ids, **selection.filters)
+        _report_running_tasks(actions, selection, unchanged_ids)
         # A process may have claimed further tasks while the user read the question.
         final_count = tasks.count_cancelled_tasks_that_may_have_run(
             actions.letters, set(ids), last_letter_id

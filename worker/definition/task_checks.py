@@ -79,6 +79,11 @@ def _needed_names(base: TaskHandlerClass) -> set[str]:
 
 def _check_task_class(task: type[Task]) -> None:
     class_checks.check_command_class(task)
+    if "ordering_key" in task.__dataclass_fields__ or not callable(task.ordering_key):
+        raise DefinitionError(
+            f"{qualified_class_name(task)}.ordering_key must be a method that returns a text or"
+            " None. If it means something else, rename it."
+        )
     if not is_compatible_with_type(field_type_or_any(task, "timestamp"), datetime):
         raise DefinitionError(
             f"{class_checks.describe_field_type(task, 'timestamp')}, but in every task that name is"

@@ -366,13 +366,15 @@ class OperatorActions:
         self.record("forget", rows=dict(findings.rows), errors=dict(findings.errors) or None)
         personal_data.cancel_incoming_commands()
         waiting_ids = personal_data.waiting_command_ids()
-        if waiting_ids:
-            self.cancel(waiting_ids)
+        # A running task with an ordering key can only be cancelled after its attempt.
+        running_ids = self.waiting.ids_among(self.cancel(waiting_ids)) if waiting_ids else []
         deadline = monotonic() + seconds
         while unsent_count := personal_data.count_pending():
             if monotonic() >= deadline:
                 return unsent_count
             sleep(RELAY_POLL_INTERVAL_SECONDS)
+            for task_id in running_ids:
+                cancel_waiting_command(self.component, task_id)
         personal_data.erase()
         return 0
 

@@ -5,9 +5,10 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from domain.ids import derive_command_id
+from domain.messages import Task
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY, SERVICE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetterView
-from persistence.waiting.encoding import decode_origin
+from persistence.waiting.encoding import decode_origin, without_ordering_key
 from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
@@ -18,6 +19,7 @@ from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage
 from worker.processing.event_repeats import event_digest
+from worker.processing.follow_ups import InvalidFollowUp, header_of_ordering_key
 from worker.processing.headers import read_schema_version
 from worker.relay.unsendable import is_outgoing
 from worker.runtime.exceptions import NotReplayable
@@ -79,7 +81,17 @@ def with_corrected_body(
     if decoded.error:  # The project's own classes have raised it, so no attempt could succeed.
         raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
     future_date(component, new_letter, decoded)  # Raises for a date that the replay refuses.
+    if isinstance(decoded.command, Task):
+        decoded = _with_new_ordering_key(decoded, decoded.command)
     return new_letter, decoded
+
+
+def _with_new_ordering_key(decoded: DecodedMessage, task: Task) -> DecodedMessage:
+    try:
+        headers = without_ordering_key(decoded.message.headers) | header_of_ordering_key(task)
+    except InvalidFollowUp as error:
+        raise NotReplayable(str(error)) from error
+    return decoded._replace(message=decoded.message._replace(headers=headers))
 
 
 def is_editable(component: Component, letter: DeadLetterView) -> bool:

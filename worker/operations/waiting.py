@@ -15,7 +15,7 @@ from persistence.waiting.reports.states import WaitState
 from worker.component import Component
 from worker.processing.builtin import BuiltinHandlers
 from worker.processing.recorder import Recorder
-from worker.runtime.units import format_duration, format_estimate, format_utc_time
+from worker.runtime.units import format_duration, format_estimate
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 SHORT_ID_LENGTH = 8
@@ -46,6 +46,8 @@ def explain_group_wait(group: WaitingCommandGroup) -> str:
         return explain_wait_reason(Reason.DATE)
     if group.paused:
         return _PAUSED_TEXT
+    if 2 * group.blocked >= group.commands:
+        return "blocked by an earlier task"
     if group.reason == Reason.TASK and group.failed:
         return explain_wait_reason(Reason.ATTEMPT)
     if group.reason == Reason.DATE:
@@ -74,10 +76,9 @@ def suggest_command_types(waiting: WaitingCommands) -> list[str]:
 def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return for each phrase
     """Return a phrase that says why a command waits. It never quotes a message or an error."""
     if row.blocked_by:
-        return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
-    if row.is_abandoned and row.due_at:
-        time = format_utc_time(row.due_at)
-        return f"its task process is gone; runs again at {time} UTC at the earliest"
+        return f"blocked by {_noun_for(row)} {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
+    if row.is_abandoned:
+        return "its task process is silent; another one takes over once that has ended"
     if row.wait_state is WaitState.RUNNING:
         return "running in a task process"
     if row.wait_state is WaitState.PAUSED:
@@ -97,6 +98,10 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
     return explain_wait_reason(row.reason)
 
 
+def _noun_for(row: WaitingCommandView) -> str:
+    return "task" if row.is_task else "command"
+
+
 def _explain_due_command(seconds: float) -> str:
     if seconds < MIN_OVERDUE_SECONDS:
         return "due, waits for a consumer"
@@ -108,7 +113,7 @@ def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
     if row is None:
         return "is not a waiting command"
     if row.blocked_by:
-        return f"is blocked by command {row.blocked_by}"
+        return f"is blocked by {_noun_for(row)} {row.blocked_by}"
     if row.is_abandoned:
         return "is a task whose lease has not ended, and was not changed"
     if row.wait_state is WaitState.RUNNING:

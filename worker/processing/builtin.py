@@ -31,7 +31,7 @@ def is_builtin(item: DecodedMessage) -> bool:
 
 
 class NotWaiting(DomainError):
-    """The command has ended."""
+    """The command has ended, or is a running task with an ordering key."""
 
     code = "not-waiting"
 
@@ -92,9 +92,12 @@ class BuiltinHandlers:
     def _fail_as_cancelled(self, target: DecodedMessage) -> None:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
-        is_task = isinstance(target.row.wait, TaskWait)
-        if is_task and self._batch.tasks.may_have_run(target.row.id):
-            reason += f" {UNKNOWN_RESULT_NOTICE}"
+        wait = target.row.wait
+        if isinstance(wait, TaskWait):
+            if wait.is_running(self._batch.now()) and target.message.retry_headers.ordering_key:
+                raise NotWaiting("The task is running, and the next of its key must wait for it.")
+            if self._batch.tasks.may_have_run(target.row.id):
+                reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"
         history = target.message.retry_headers.attempt(target.row.attempt or 1).history

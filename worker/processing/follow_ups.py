@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
-from domain.ids import derive_command_id
+from domain.ids import derive_command_id, ordering_key_uuid
 from domain.messages import Command, InternalCommand, RunSchedule, Task
 from domain.plain_errors import plain_error
 from persistence.batches.batch import Batch
@@ -20,7 +20,7 @@ from persistence.inbox.encoding import Subject
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_headers
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, RetryHeaders, encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
     FromCommand,
@@ -195,6 +195,8 @@ class FollowUpEncoder:
         schema = codec.newest_schema(command)
         headers |= _headers_of_schema(schema)
         headers |= _header_of_defaults(schema, content)
+        if isinstance(read_back, Task):
+            headers |= header_of_ordering_key(read_back)
         properties = {
             "type": type_,
             "message_id": message_id,
@@ -270,6 +272,7 @@ class FollowUpEncoder:
         own = self._encode_and_read_back(command, command_id, cause, origin, correlation_id)
         component = self._component
         if isinstance(own.command, Task):
+            _refuse_delay_with_key(follow_up, own.message)
             values = values_in_task_content(component, own.message.properties["type"], own.content)
             subject = only_named_subject(component, values)
         else:
@@ -319,6 +322,34 @@ def _header_of_defaults(schema: CommandSchema, content: dict[str, Any]) -> dict[
         return {}
     text = json.dumps(paths, separators=(",", ":"))
     return encode_headers(default_paths=wire.to_storable_text(text, wire.MAX_DEFAULTS_HEADER_BYTES))
+
+
+def header_of_ordering_key(task: Task) -> dict[str, Any]:
+    """Return the header with the hash of a task's key, if it has one. Raises `InvalidFollowUp`."""
+    try:
+        key: object = task.ordering_key()
+    except BaseException as error:  # A project's method can raise anything, or try to exit.
+        failure = as_failure(error)
+        raise InvalidFollowUp(
+            f"{_describe(task, 'task')} has raised in `ordering_key`: {plain_error(failure)}"
+        ) from failure
+    if key is None:
+        return {}
+    if not isinstance(key, str):
+        raise InvalidFollowUp(
+            f"{_describe(task, 'task')} must return a text or None from `ordering_key`, not"
+            f" {type(key).__name__}."
+        )
+    return encode_headers(ordering_key=str(ordering_key_uuid(key)))
+
+
+def _refuse_delay_with_key(follow_up: FollowUp, message: StoredCommand) -> None:
+    is_delayed = follow_up.after or follow_up.at
+    if is_delayed and RetryHeaders(message.properties["headers"]).ordering_key:
+        raise InvalidFollowUp(
+            f"{_describe(follow_up.command, 'task')} has an ordering key, so it cannot have `after`"
+            " or `at`: later tasks would wait for it. Delay a command that adds the task instead."
+        )
 
 
 def _require_unchanged(command: Command, command_id: UUID, read_back: Command, name: str) -> None:

@@ -105,4 +105,13 @@ class EventLoopBlocked(Exception):
 
 
 class TaskThreadsStuck(Exception):
-    """All threads of a task handler class have exceeded their timeout, so the process must exit."""
+    """Threads of a task handler class stay beyond their timeout, so the process must exit."""
+
+
+class LeaseLost(Exception):
+    """A running task with an ordering key has been taken over, so the process must exit."""
+
+    def __init__(self, task_id: UUID) -> None:
+        super().__init__(
+            f"The task {task_id} has been taken from this process, which still ran it."
+        )

@@ -63,6 +63,9 @@ class TaskPool(ABC):
     Neither a thread nor a coroutine can be killed. One that exceeds the timeout keeps its place
     until it returns. Places are created when they are first needed.
 
+    An attempt of a task with an ordering key has no result while any code of it runs, because the
+    next attempt or the next task could then begin.
+
     Args:
         handler: The handler class.
         on_finish: Called in another thread when there is something for `collect`.
@@ -79,8 +82,9 @@ class TaskPool(ABC):
         # Each running attempt is in one of these two. The first is in the order of the timeouts.
         self._in_time = OrderedDict[RunningAttempt, None]()
         self._overdue: set[RunningAttempt] = set()
-        self._pending: set[RunningAttempt] = set()  # with neither a result nor a timeout so far
+        self._pending: set[RunningAttempt] = set()  # without a result so far, such as a timeout
         self._pending_suspects: set[RunningAttempt] = set()
+        self._withheld: dict[RunningAttempt, AttemptResult | None] = {}
 
     @property
     def busy_places(self) -> int:
@@ -99,8 +103,13 @@ class TaskPool(ABC):
 
     @property
     def pending_tasks(self) -> list[ClaimedTask]:
-        """The tasks that are running and have not timed out."""
+        """The tasks that are running, and whose attempts have not failed by a timeout."""
         return [attempt.task for attempt in self._pending]
+
+    @property
+    def overdue_keyed_attempts(self) -> set[RunningAttempt]:
+        """The overdue attempts that keep their lease, because their task has an ordering key."""
+        return self._overdue & self._pending
 
     @property
     def runs_suspect(self) -> bool:
@@ -120,8 +129,8 @@ class TaskPool(ABC):
 
     @property
     def timeouts(self) -> list[float]:
-        """The monotonic times at which the timeouts of the pending tasks end."""
-        return [attempt.times_out_at for attempt in self._pending]
+        """The monotonic times at which the timeouts of the pending tasks end, unless overdue."""
+        return [attempt.times_out_at for attempt in self._pending - self._overdue]
 
     @property
     def stuck_since(self) -> float | None:
@@ -163,6 +172,10 @@ class TaskPool(ABC):
         finished: list[FinishedAttempt] = []
         while not self._reports.empty():
             (attempt, result, is_free), seconds = self._reports.get()
+            if attempt.task.has_key and not is_free:
+                self._withheld[attempt] = result
+                continue
+            result = self._withheld.pop(attempt, result)
             was_pending = self._end_pending(attempt)
             # An overdue attempt has counted as failed already, but a late success still counts.
             if result is not None and (was_pending or isinstance(result, Succeeded)):
@@ -179,7 +192,9 @@ class TaskPool(ABC):
         for attempt in self._find_newly_overdue():
             del self._in_time[attempt]
             self._overdue.add(attempt)
-            if self._end_pending(attempt):
+            if attempt.task.has_key:
+                _log_overdue(attempt)
+            elif self._end_pending(attempt):
                 failure = _timeout_at(attempt.place.frames(), seconds)
                 timed_out.append(FinishedAttempt(attempt.task, failure, seconds))
         return timed_out
@@ -195,6 +210,15 @@ class TaskPool(ABC):
         self._pending.discard(attempt)
         self._pending_suspects.discard(attempt)
         return was_pending
+
+
+def _log_overdue(attempt: RunningAttempt) -> None:
+    log.error(
+        "a task has exceeded its timeout, and holds its ordering key",
+        command=str(attempt.task.command_id),
+        type=attempt.task.type,
+        stack=format_frames(attempt.place.frames()),
+    )
 
 
 def _timeout_at(frames: Sequence[FrameType], seconds: float) -> AttemptFailed:

@@ -18,6 +18,8 @@ from uuid import UUID
 from persistence.engine import errors
 from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
+from persistence.waiting.leases import owner_lock_prefix, owner_of
+from persistence.waiting.tasks.claims import ClaimedTask
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.async_task_handler import AsyncTaskHandler
@@ -39,6 +41,7 @@ from worker.tasks.reporter import TaskReporter
 from worker.tasks.result_buffer import ResultBuffer
 from worker.tasks.shared_loop import SharedLoop
 from worker.tasks.starter import TaskStarter
+from worker.tasks.takeover import Takeover
 from worker.tasks.threads import ThreadPool
 from worker.tasks.wakeup import Wakeup
 
@@ -77,7 +80,10 @@ class TaskProcess:
         )
         # Before any thread queries: SQLAlchemy's listeners must not change while they are in use.
         install_number_column_check(self._query_database)
-        self._wakeup = Wakeup(settings.open_database(connections=1), settings.component_name)
+        process_id = health.activity.process_id
+        name = settings.component_name
+        lock_name = owner_lock_prefix(name) + owner_of(process_id)
+        self._wakeup = Wakeup(settings.open_database(connections=1), name, lock_name)
         is_postgresql = component.database.is_postgresql
         self._poll_seconds = POSTGRESQL_POLL_SECONDS if is_postgresql else SQLITE_POLL_SECONDS
 
@@ -95,7 +101,7 @@ class TaskProcess:
         self._loop_watch = LoopWatch(self._loop, self._loop_pools) if self._loop else None
         self._reporter = TaskReporter(component, health, self._pools)
         self._result_buffer = ResultBuffer(component, self._reporter, health.tick)
-        process_id = health.activity.process_id
+        self._takeover = Takeover(component, process_id, self._running_keyed_tasks)
         self._starter = TaskStarter(component, pool_by_type, self._result_buffer, process_id)
         self._reporter.export_throttling(self._starter.is_throttled)
 
@@ -104,8 +110,10 @@ class TaskProcess:
 
         Raises:
             UnsuitableDatabase: At the start, if the component cannot work with this database.
-            TaskThreadsStuck: All places of a handler class have been overdue for too long.
+            TaskThreadsStuck: All places of a handler class have been overdue for too long, or one
+                whose task has an ordering key.
             EventLoopBlocked: The event loop has been blocked for too long.
+            LeaseLost: Another process has taken over a running task with an ordering key.
         """
         stuck_pool = None
         with suppress(StopRequested), self._query_database:
@@ -118,14 +126,19 @@ class TaskProcess:
                     self._stop.set_after_failure(HUNG_EXIT_CODE)
                     self._release_unfinished_tasks(crashed_ids=self._find_blockers(error))
                     raise
-                self._release_unfinished_tasks()
+                self._release_unfinished_tasks(crashed_ids=_find_key_holders(stuck_pool))
                 self._leave_lifespans()
-        self._wakeup.stop_listening()
+        if (
+            not self._running_keyed_tasks()
+        ):  # Otherwise the lock must last as long as their threads.
+            self._wakeup.close()
         log.info("stopped")
         if stuck_pool:
             raise TaskThreadsStuck(stuck_pool.name)
 
     def _require_usable_database(self) -> None:
+        if self._retry_database.seconds:
+            self._takeover.note_outage_at_start()
         require_schema(self._component.database, self._component.definition.mappings)
         check_database_writable(self._component.database)
         ownership.remember_keys(self._component)
@@ -153,6 +166,7 @@ class TaskProcess:
         log.info("running tasks", threads={pool.name: pool.size for pool in self._pools})
         stuck_pool = None
         with suppress(StopRequested):  # The time to drain has passed during an outage.
+            self._wait(0)  # This takes the lock, before the first claim.
             while not self._stop and not stuck_pool:
                 self._wait(self._record_and_claim())
                 stuck_pool = self._find_pool_that_needs_restart()
@@ -163,6 +177,10 @@ class TaskProcess:
         return stuck_pool
 
     def _find_pool_that_needs_restart(self) -> TaskPool | None:
+        for pool in self._pools:
+            ends = (attempt.times_out_at for attempt in pool.overdue_keyed_attempts)
+            if monotonic() - min(ends, default=inf) > MAX_STUCK_SECONDS:
+                return pool
         stuck_since = {pool: pool.stuck_since for pool in self._pools if pool.stuck_since}
         if not stuck_since:
             return None
@@ -218,6 +236,9 @@ class TaskProcess:
         if futures.wait([has_ended], seconds).not_done:
             log.warning("stopped before all lifespans had ended")
 
+    def _running_keyed_tasks(self) -> list[ClaimedTask]:
+        return [task for pool in self._pools for task in pool.pending_tasks if task.has_key]
+
     def _has_unfinished_attempts(self) -> bool:
         is_running = any(pool.pending_tasks for pool in self._pools)
         return is_running or bool(self._result_buffer.tasks)
@@ -240,6 +261,7 @@ class TaskProcess:
             has_more_results = self._collect(self._loop_pools)
             seconds = 0.0 if has_more_results else self._poll_seconds
             if not self._stop:
+                self._takeover.look_if_due()
                 seconds = min(seconds, self._starter.start_due_tasks(ending_before))
         except errors.PersistenceError as error:  # The results stay in memory.
             self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
@@ -270,3 +292,9 @@ class TaskProcess:
         waits = (pool.next_deadline - monotonic() for pool in self._pools)
         notified_types = self._wakeup.wait(max(0.0, min([max_seconds, *waits])))
         self._starter.expect(notified_types)
+
+
+def _find_key_holders(stuck_pool: TaskPool | None) -> list[UUID]:
+    """Return the overdue tasks with an ordering key. Only a crash count ends their repetition."""
+    attempts = stuck_pool.overdue_keyed_attempts if stuck_pool else ()
+    return [attempt.task.command_id for attempt in attempts]

@@ -82,6 +82,10 @@ def _follow_up_ids(attempts: Sequence[FinishedAttempt]) -> list[UUID]:
     return [follow_up.command_id for success in successes for follow_up in success.follow_ups]
 
 
+def _runs_elsewhere(task: ClaimedTask, row: WaitingCommand) -> bool:
+    return isinstance(row.wait, TaskWait) and row.wait.lease_id not in (None, task.lease_id)
+
+
 class _AttemptRecorder:
     """Records attempts in a batch that has locked the rows of their tasks."""
 
@@ -113,9 +117,11 @@ class _AttemptRecorder:
         item = DecodedMessage(message, CommandID(task.command_id), digest, row=locked)
 
         result = attempt.result
-        if isinstance(result, Succeeded):
-            return self._record_success(item, result)
-        return self._record_under_lease(item, task, result)
+        if not isinstance(result, Succeeded):
+            return self._record_under_lease(item, task, result)
+        if task.has_key and _runs_elsewhere(task, locked):
+            return results.DUPLICATE  # The next task of its key must wait for that attempt.
+        return self._record_success(item, result)
 
     def _record_under_lease(
         self,

@@ -8,6 +8,7 @@ from uuid import UUID
 
 from persistence.waiting.leases import Lease, new_lease_id
 from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
+from persistence.waiting.tasks.lease_store import LeaseStore
 from persistence.waiting.tasks.pauses import read_paused_types
 from persistence.waiting.tasks.rates import Pace
 from worker.component import Component
@@ -20,6 +21,9 @@ from worker.tasks.result_buffer import ResultBuffer
 
 # A lease lasts this much longer than the timeout, so that there is time to record the result.
 LEASE_MARGIN = timedelta(seconds=30)
+# After a stop, the next process frees a keyed task as soon as this one has ended. Without such a
+# process, as after a rollback, the lease ends after this time.
+KEYED_RELEASE_DELAY = timedelta(seconds=60)
 # Tasks that seem due but cannot be claimed are locked by another transaction.
 LOCKED_TASK_RETRY_SECONDS = 0.05
 # How far each look at the due times reaches. A busy process looks often, and so less far: else it
@@ -56,6 +60,7 @@ class TaskStarter:
         self._component_name = component.settings.component_name
         self._max_attempts = component.settings.max_attempts
         self._claimer = TaskClaimer(component.database, self._component_name)
+        self._leases = LeaseStore(component.database, self._component_name)
         self._pool_by_type = pool_by_type
         self._pools = set(pool_by_type.values())
         self._unanswered_lease_ids: set[UUID] = set()
@@ -101,12 +106,16 @@ class TaskStarter:
         """Give up the leases of the tasks without a recorded result, because the process stops.
 
         Those in `crashed_ids` are to blame for the stop. They keep theirs, and so count a crash.
+        A running task with an ordering key keeps its lease until the process has ended.
         """
         running = [task for pool in self._pools for task in pool.pending_tasks]
         lease_ids = {task.lease_id for task in (*running, *self._result_buffer.tasks)}
         lease_ids |= self._unanswered_lease_ids
+        keyed_ids = {task.command_id for task in running if task.has_key}.difference(crashed_ids)
         if lease_ids:
-            self._claimer.release(lease_ids, crashed_ids)
+            self._leases.release(lease_ids, except_task_ids=[*crashed_ids, *keyed_ids])
+        if keyed_ids:
+            self._leases.release_later(lease_ids, keyed_ids, KEYED_RELEASE_DELAY)
 
     def _read_pauses_if_due(self) -> None:
         if self._pools and monotonic() - self._pauses_read_at >= PAUSE_POLL_SECONDS:
@@ -185,7 +194,7 @@ class TaskStarter:
     def _release_unanswered_claims(self) -> None:
         """Undo claims whose answer was lost in an outage, so that they do not count as crashes."""
         if self._unanswered_lease_ids:
-            self._claimer.release(self._unanswered_lease_ids)
+            self._leases.release(self._unanswered_lease_ids)
             self._unanswered_lease_ids.clear()
 
     def _runs_tasks(self) -> bool:

@@ -26,6 +26,10 @@ class WaitingFollowUp:
     cause_id: UUID
 
 
+class BlockedTask(WaitingFollowUp):
+    """A task that waits for an earlier one with its ordering key."""
+
+
 def time_after(now: datetime, by: timedelta, method: str) -> datetime:
     """Return the time to which a method moves the clock, or refuse a `by` that is no duration."""
     if not isinstance(by, timedelta):

@@ -35,7 +35,7 @@ from worker.tasks.attempt import (
 from worker.tasks.recording import record_attempts
 from worker.tasks.timeouts import await_in_time
 from worker.testing.backends import open_reader, read_test_settings
-from worker.testing.follow_ups import WaitingFollowUp
+from worker.testing.follow_ups import BlockedTask, WaitingFollowUp
 from worker.testing.lifespans import is_about_another_loop, loop_of_tests, within_lifespan
 
 TaskResult = Command | FollowUp | Sequence[Command | FollowUp] | None
@@ -50,7 +50,8 @@ _ADVICE_ON_LOOPS = (
 
 def due_tasks(waiting: Sequence[WaitingFollowUp], now: datetime) -> list[Task]:
     """Return the tasks among waiting follow-ups that a task process would claim by now."""
-    due_commands = (follow_up.command for follow_up in waiting if follow_up.due_at <= now)
+    unblocked = (follow_up for follow_up in waiting if not isinstance(follow_up, BlockedTask))
+    due_commands = (follow_up.command for follow_up in unblocked if follow_up.due_at <= now)
     return [command for command in due_commands if isinstance(command, Task)]
 
 
@@ -59,7 +60,7 @@ def require_due_task(task: Task, waiting: Sequence[WaitingFollowUp], now: dateti
 
     Raises:
         TypeError: `task` is not an instance of `Task`.
-        ValueError: The task does not wait, or is not due yet.
+        ValueError: The task does not wait, is blocked, or is not due yet.
     """
     if not isinstance(task, Task):
         raise TypeError(f"Pass one of the entries of `tasks`, not {task!r}.")
@@ -68,6 +69,10 @@ def require_due_task(task: Task, waiting: Sequence[WaitingFollowUp], now: dateti
         stored = follow_up.command
         if not isinstance(stored, Task) or stored.command_id != task.command_id:
             continue
+        if isinstance(follow_up, BlockedTask):
+            raise ValueError(  # noqa: TRY004 - not a TypeError
+                f"{subject} waits for an earlier task with its ordering key. End that one first."
+            )
         if follow_up.due_at > now:
             delay = follow_up.due_at - now
             raise ValueError(f"{subject} is due only in {delay}. Call `advance` first.")

@@ -14,6 +14,7 @@ from domain.messages import RunSchedule, Task
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.incoming.taking import IncomingReader
 from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.kinds import TaskWait
 from persistence.waiting.reports.reader import read_all_waiting
 from persistence.waiting.tasks.claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
@@ -29,7 +30,7 @@ from worker.processing.scheduler import Scheduler
 from worker.settings import TeamSettings, read_settings
 from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
 from worker.tasks.giving_up import give_up_task_id
-from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after
+from worker.testing.follow_ups import BlockedTask, EndlessFollowUpGuard, WaitingFollowUp, time_after
 from worker.testing.foreign_events import ForeignEventSource
 from worker.testing.restoring import restoring
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
@@ -100,7 +101,9 @@ class Timeline:
                 continue
             # One that only waits behind others of its aggregate is due already.
             due_at = row.wait.due_at or self.now
-            follow_ups.append(WaitingFollowUp(item.command, due_at, cause_id))
+            is_blocked = isinstance(row.wait, TaskWait) and row.wait.is_blocked
+            kind = BlockedTask if is_blocked else WaitingFollowUp
+            follow_ups.append(kind(item.command, due_at, cause_id))
         return sorted(follow_ups, key=lambda each: (each.due_at, isinstance(each.command, Task)))
 
     @property

@@ -8,6 +8,7 @@ The first `count` names get all their facts. Of the others, only the full names 
 """
 
 from persistence.engine.statements import Operation
+from persistence.tables import TASK_ORDER_TRIGGERS
 
 _INSERT = Operation.INSERT
 _UPDATE = Operation.UPDATE
@@ -242,11 +243,12 @@ _CALLED_NAMES = f"""
     )
 """
 # No index finds these, so they are read only for the empty name.
-_DEFERRED_TRIGGERS = """
+_DEFERRED_TRIGGERS = f"""
     SELECT position, NULL, 'trigger', found.name, 0, NULL, NULL, NULL
     FROM names, LATERAL (
         SELECT min(conname::text) FROM pg_constraint
         WHERE names.name = '' AND contype = 't' AND condeferred
+            AND conname NOT IN {TASK_ORDER_TRIGGERS}
     ) AS found (name)
     WHERE found.name IS NOT NULL
 """

@@ -2,7 +2,7 @@
 
 Each row is either undated, or in one *agenda*: the deadlines, or the tasks, of one type. An index
 has each agenda in the order of its times. Counts, groups and searches examine the rows that are
-due or have been tried, and the next `MAX_EXAMINED_PLANNED` others. The rest of an agenda is only
+due, blocked or tried, and the next `MAX_EXAMINED_PLANNED` others. The rest of an agenda is only
 planned, and its size is estimated from a sample.
 """
 
@@ -27,6 +27,7 @@ from persistence.waiting.encoding import (
     IS_TASK,
     IS_TRIED_TASK,
     IS_UNDATED,
+    NEVER_DUE_TIMESTAMP,
     NEXT_TIME,
 )
 from persistence.waiting.kinds import Reason
@@ -147,8 +148,13 @@ class Agenda:
 
     @property
     def not_due(self) -> Part:
-        """The other rows. Read them like `whole`."""
-        return self._range(self.whole.time > self.now)
+        """The rows whose time is still to come. Read them like `whole`."""
+        return self._range(self.whole.time > self.now, self._has_time)
+
+    @property
+    def blocked(self) -> Part:
+        """The tasks that have no time, because they wait for an earlier one of their key."""
+        return self._range(self.whole.time == NEVER_DUE_TIMESTAMP)
 
     @property
     def is_long(self) -> bool:
@@ -158,11 +164,12 @@ class Agenda:
     @property
     def examined(self) -> list[Part]:
         """All rows but the rest."""
-        return self._examined_among()
+        blocked = [self.blocked] if self.reason is Reason.TASK else []
+        return self._examined_among() + blocked
 
     @property
     def upcoming(self) -> list[Part]:
-        """The examined rows that are not due."""
+        """The examined rows that are neither due nor blocked."""
         return self._examined_among(self.whole.time > self.now)
 
     @property
@@ -184,7 +191,7 @@ class Agenda:
         time = self.whole.time
         start = self._first_unexamined
         while start is not None:
-            rest = self._range(self._position >= start).where(self.is_in_rest)
+            rest = self._range(self._position >= start, self._has_time).where(self.is_in_rest)
             query = sa.select(time, retries.c.id, *columns).where(rest.condition)
             query = query.order_by(time, retries.c.id).limit(limit_hidden_from_planner("limit"))
             rows = self.database.read_by_index(query, {"limit": IDS_PER_PAGE + 1})
@@ -193,16 +200,22 @@ class Agenda:
 
     def _examined_among(self, *bounds: Condition) -> list[Part]:
         if not self.is_long:
-            return [self._range(*bounds)]
+            return [self._range(*bounds, self._has_time)]
         parts = [self._range(*bounds, self._position < self._first_unexamined)]
         if self.reason is Reason.TASK:
             # A task that runs or is retried may have a later time than many planned ones.
             tried = Part(IS_TRIED_TASK, self.whole.time)
-            parts.append(tried.where(self.whole.condition, self._is_beyond_examined))
+            parts.append(
+                tried.where(self.whole.condition, self._is_beyond_examined, self._has_time)
+            )
         return parts
 
     def _range(self, *bounds: Condition) -> Part:
         return self.whole._replace(condition=sa.and_(self.whole.condition, *bounds))
+
+    @property
+    def _has_time(self) -> Condition:
+        return self.whole.time < NEVER_DUE_TIMESTAMP
 
     @property
     def _position(self) -> sa.Tuple:
@@ -215,7 +228,7 @@ class Agenda:
     @cached_property
     def _first_unexamined(self) -> sa.Tuple | None:
         time = self.whole.time
-        planned = self._range(time > self.now).where(~IS_TRIED_TASK)
+        planned = self.not_due.where(~IS_TRIED_TASK)
         query = sa.select(time, retries.c.id).where(planned.condition).order_by(time, retries.c.id)
         query = query.offset(MAX_EXAMINED_PLANNED).limit(limit_hidden_from_planner("limit"))
         rows = self.database.read_by_index(query, {"limit": 1})

@@ -5,7 +5,7 @@ All counts by state, reason, type or cause come from `count_rows`.
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
@@ -20,7 +20,7 @@ from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_UNDATED, LIST_KEY, MESSAGE_TYPE
-from persistence.waiting.kinds import Reason, place_at
+from persistence.waiting.kinds import Reason, place_at, time_of_place
 from persistence.waiting.reports.agendas import Part, due_deadlines_part, read_agendas, undated_part
 from persistence.waiting.reports.states import (
     IS_FAILING_COMMAND,
@@ -263,5 +263,5 @@ def read_failing_commands(database: Database, component_name: str) -> FailingCom
         new=sum(row.new for row in types),
         blocked=int(blocked or 0),
         error=most_frequent_error(errors),
-        since=datetime.fromtimestamp(first_place / 1e6, UTC) if is_time else None,
+        since=time_of_place(first_place) if is_time else None,
     )

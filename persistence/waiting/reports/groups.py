@@ -6,13 +6,19 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Label, case
+from sqlalchemy import ColumnElement, Label, case, true
 
 from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.joins import awaited_since
 from persistence.tables import retries
-from persistence.waiting.encoding import ATTEMPT_TIMES, IS_FOLLOW_UP, MESSAGE_TYPE, NEXT_TIME
+from persistence.waiting.encoding import (
+    ATTEMPT_TIMES,
+    IS_BLOCKED_TASK,
+    IS_FOLLOW_UP,
+    MESSAGE_TYPE,
+    NEXT_TIME,
+)
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reports.agendas import Agenda, Part
 from persistence.waiting.reports.counts import MAX_GROUPS, count_rows
@@ -60,6 +66,7 @@ class WaitingCommandGroup(NamedTuple):
         is_estimate: Whether the commands were too many to be read. Their number is then estimated,
             and `since` and `follow_ups` come from a sample.
         paused: How many of the commands are tasks that would be due if their type were not paused.
+        blocked: How many of the commands are tasks that wait for an earlier one of their key.
     """
 
     id: str
@@ -74,6 +81,7 @@ class WaitingCommandGroup(NamedTuple):
     planned: int = 0
     is_estimate: bool = False
     paused: int = 0
+    blocked: int = 0
 
 
 def read_groups(
@@ -94,6 +102,7 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
         IS_FOLLOW_UP.label("follow_ups"),
         (now >= NEXT_TIME).label("reached"),
         (state_at(now) == WaitState.PAUSED).label("paused"),
+        IS_BLOCKED_TASK.is_(true()).label("blocked"),
     )
     times = awaited_since(retries).label("recorded_at"), ATTEMPT_TIMES.label("attempt_times")
     for row in count_rows(database, part, by=cause_columns(now), totals=totals, minima=times):
@@ -107,6 +116,7 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
             follow_ups=row.follow_ups,
             due=row.reached - row.paused,
             paused=row.paused,
+            blocked=row.blocked,
             failed=row.commands if row.progress == _Progress.FAILED else 0,
             planned=row.commands if row.progress == _Progress.PLANNED else 0,
         )
@@ -119,6 +129,7 @@ def _merge(group: WaitingCommandGroup, other: WaitingCommandGroup) -> WaitingCom
         follow_ups=group.follow_ups + other.follow_ups,
         due=group.due + other.due,
         paused=group.paused + other.paused,
+        blocked=group.blocked + other.blocked,
         failed=group.failed + other.failed,
         planned=group.planned + other.planned,
     )

@@ -23,6 +23,7 @@ from persistence.waiting import wait_lists
 from persistence.waiting.encoding import (
     ATTEMPT_TIMES,
     HAS_DUE_TIME,
+    IS_BLOCKED_TASK,
     IS_TASK,
     LIST_KEY,
     MAY_HAVE_RUN_CONDITION,
@@ -31,7 +32,7 @@ from persistence.waiting.encoding import (
     WAITING_COMMAND_COLUMNS,
     decode_row,
 )
-from persistence.waiting.kinds import Reason, WaitingCommand
+from persistence.waiting.kinds import Reason, TaskWait, WaitingCommand, time_of_place
 from persistence.waiting.leases import find_abandoned_leases
 from persistence.waiting.lookups import IS_LISTED_COMMAND, is_row_of
 from persistence.waiting.reports.agendas import (
@@ -61,6 +62,7 @@ from persistence.waiting.reports.states import (
     start_of_wait,
     state_at,
 )
+from persistence.waiting.tasks.order import read_first_tasks
 from persistence.waiting.tasks.pauses import IS_PAUSED_TASK, read_paused_types
 from persistence.waiting.wait_lists import row_id_in_subquery
 
@@ -93,7 +95,8 @@ class WaitingCommandView(NamedTuple):
         command: The body and the properties of the message.
         may_have_run: Whether it is a task that a process has ever claimed, or that was replayed.
             Its work may then have been done, and cancelling it does not stop or undo that.
-        blocked_by: The first command of its wait list, if it has to wait for that one.
+        blocked_by: The first command of its wait list, or the first task of its ordering key, if
+            it has to wait for that one.
         unfinished_starts: For a poison message, how often it was started without a result; else 0.
         has_failed: Whether it has failed, and waits for another attempt.
         wait_state: `due`, `running`, `retrying`, `blocked`, `planned` or `paused`.
@@ -405,7 +408,7 @@ class WaitingCommands:
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
         """Build the SELECT for `_fetch_waiting_commands`, with the given body expression."""
         now = self.database.now()
-        due_at = case((HAS_DUE_TIME, retries.c.due_at), else_=retries.c.task_due_at)
+        due_at = case((HAS_DUE_TIME, retries.c.due_at), (~IS_BLOCKED_TASK, retries.c.task_due_at))
         # A dated row belongs to the wait list only from its date on.
         list_key = func.coalesce(retries.c.line, case((retries.c.due_at <= now, retries.c.joins)))
         query = select(
@@ -424,6 +427,7 @@ class WaitingCommands:
             has_failed(now).label("has_failed"),
             MAY_HAVE_RUN_CONDITION.label("may_have_run"),
             list_key.label("list_key"),
+            case((IS_BLOCKED_TASK, retries.c.task_key)).label("blocking_key"),
             state_at(now).label("state"),
         )
         return query.where(is_awaited(retries))
@@ -431,12 +435,14 @@ class WaitingCommands:
     def _fetch_waiting_commands(self, query: Select[Any]) -> dict[int, WaitingCommandView]:
         rows = self.database.read_by_index(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
+        row_id_by_task_key = {row.blocking_key: row.id for row in rows if row.blocking_key}
+        first_id_by_key |= read_first_tasks(self.database, row_id_by_task_key.values())
         lease_ids = {row.task_lease for row in rows if row.state == WaitState.RUNNING}
         abandoned_lease_ids = find_abandoned_leases(self.database, self.component_name, lease_ids)
         now = self.database.now()
         commands = {}
         for row in rows:
-            first_id = first_id_by_key.get(row.list_key)
+            first_id = first_id_by_key.get(row.list_key or row.blocking_key)
             is_paused = row.state == WaitState.PAUSED
             commands[row.id] = WaitingCommandView(
                 id=row.command_id,
@@ -531,11 +537,19 @@ def select_waiting_of_types(types: Collection[str]) -> Select[Any]:
 
 
 _SELECT_ALL_WAITING = select(
-    *WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties
+    *WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties, retries.c.task_key
 ).order_by(retries.c.due_at, retries.c.place, retries.c.id)
 
 
 def read_all_waiting(database: Database) -> list[tuple[WaitingCommand, StoredCommand]]:
     """Return every waiting command with its message. Only for the database of a test."""
     rows = database.read(_SELECT_ALL_WAITING)
-    return [(decode_row(row), StoredCommand(row.body, row.properties)) for row in rows]
+    return [(_decode_for_test(row), StoredCommand(row.body, row.properties)) for row in rows]
+
+
+def _decode_for_test(row: Any) -> WaitingCommand:
+    command = decode_row(row)
+    if not (isinstance(command.wait, TaskWait) and row.task_key and not row.task_began_at):
+        return command
+    # The triggers do not know the test's clock. So take the time at which the task was stored.
+    return command._replace(wait=command.wait._replace(due_at=time_of_place(row.place)))

@@ -12,7 +12,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.inbox.joins import is_awaited
 from persistence.tables import retries
-from persistence.waiting.encoding import HAS_DUE_TIME, IS_TASK, NEXT_TIME
+from persistence.waiting.encoding import HAS_DUE_TIME, IS_BLOCKED_TASK, IS_TASK, NEXT_TIME
 from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.lookups import IS_LISTED_COMMAND
 from persistence.waiting.reports.states import is_running_task
@@ -56,7 +56,7 @@ def reschedule(
 
     The commands keep their order, so a due time may be some microseconds after the given one.
 
-    A command that waits for its turn is not changed, because it would lose its position. One
+    A command or task that waits for its turn is not changed: it would lose its position. One
     that waits for a lock can be made due now, but not postponed. One that a consumer is
     applying at this moment is skipped: it will end, or begin a new wait. So is a running task.
 
@@ -65,7 +65,7 @@ def reschedule(
     """
     now = database.now()
     new_time = max(to or now, now)
-    is_movable = IS_TASK & ~is_running_task(now)
+    is_movable = IS_TASK & ~is_running_task(now) & ~IS_BLOCKED_TASK
     if to is None:
         is_movable |= HAS_DUE_TIME
     else:

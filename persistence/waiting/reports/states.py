@@ -6,7 +6,13 @@ from enum import StrEnum
 import sqlalchemy as sa
 
 from persistence.tables import retries
-from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
+from persistence.waiting.encoding import (
+    ATTEMPT_TIMES,
+    IS_BLOCKED_TASK,
+    IS_REPLAYED,
+    IS_TASK,
+    NEXT_TIME,
+)
 from persistence.waiting.kinds import Reason
 from persistence.waiting.tasks.pauses import IS_PAUSED_TASK
 
@@ -32,7 +38,7 @@ class WaitState(StrEnum):
         DUE: Its time has come, also that of a retry. It waits for a consumer or a free thread.
         RUNNING: It is a task that a process has claimed, and whose lease has not ended.
         RETRYING: It has failed, and the time of its next attempt has not come.
-        BLOCKED: It waits for a lock, or for an earlier command of its aggregate.
+        BLOCKED: It waits for a lock, an earlier command of its aggregate, or a task with its key.
         PLANNED: It only waits for its date, which may be the one that `RetryLater` has given.
         PAUSED: It is a task whose time has come, and whose type an operator has paused.
     """
@@ -50,7 +56,7 @@ def state_at(now: _Time) -> sa.ColumnElement[str]:
     has_date = sa.or_(retries.c.reason == Reason.DATE, retries.c.reason == Reason.TASK)
     return sa.case(
         (is_running_task(now), WaitState.RUNNING.value),
-        (retries.c.reason == Reason.LOCK, WaitState.BLOCKED.value),
+        ((retries.c.reason == Reason.LOCK) | IS_BLOCKED_TASK, WaitState.BLOCKED.value),
         ((retries.c.task_due_at <= now) & IS_PAUSED_TASK, WaitState.PAUSED.value),
         (now >= NEXT_TIME, WaitState.DUE.value),
         (retries.c.reason == Reason.TURN, WaitState.BLOCKED.value),

@@ -11,11 +11,11 @@ from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reports.agendas import Agenda, Part, read_agendas
-from persistence.waiting.reports.counts import count_states, extrapolate, total_by_state
+from persistence.waiting.reports.counts import StateCount, count_states, extrapolate, total_by_state
 from persistence.waiting.reports.states import WaitState, overdue_seconds
 from persistence.waiting.tasks.pauses import paused_time, read_paused_types, read_pauses
 
-# An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
+# An index counts due and blocked tasks. Their failures and sizes are read from this many rows.
 MAX_EXAMINED_DUE_TASKS = 20_000
 
 
@@ -25,7 +25,7 @@ class TaskTypeStatus:
 
     Attributes:
         type: The public name, such as `task.Charge`.
-        total: The number of tasks in all states: the sum of the next four and of `paused`.
+        total: The number of tasks in all states: the next four, `paused` and `blocked`.
         due: The number of tasks that wait for a free thread.
         running: The number of tasks whose lease has not ended.
         retrying: The number of tasks that wait for the time of their next attempt.
@@ -40,6 +40,7 @@ class TaskTypeStatus:
         paused: The number of tasks that would be due if the type were not paused.
         paused_at: Since when the type is paused, if it is.
         due_period: The seconds between the due times of the oldest and the newest due task.
+        blocked: The number of tasks that wait for an earlier one with their ordering key.
     """
 
     type: str
@@ -58,6 +59,7 @@ class TaskTypeStatus:
     paused_at: datetime | None = None
     due_period: float = 0.0
     paused_seconds: float = 0.0
+    blocked: int = 0
 
     @property
     def count_by_state(self) -> dict[WaitState, int]:
@@ -66,6 +68,7 @@ class TaskTypeStatus:
             WaitState.DUE: self.due,
             WaitState.RUNNING: self.running,
             WaitState.RETRYING: self.retrying,
+            WaitState.BLOCKED: self.blocked,
             WaitState.PLANNED: self.scheduled,
             WaitState.PAUSED: self.paused,
         }
@@ -99,6 +102,7 @@ def _read_status_of_type(agenda: Agenda, paused_at: datetime | None) -> TaskType
     not_due = [part.capped() for part in agenda.upcoming + agenda.sample]
     counts = extrapolate(count_states(database, [first_due], now), due_count)
     counts += count_states(database, not_due, now)
+    counts += _count_blocked(agenda)
     by_state = total_by_state(counts)
     is_due = by_state[WaitState.DUE] > 0
     failing = sum(each.failing for each in counts)
@@ -110,6 +114,7 @@ def _read_status_of_type(agenda: Agenda, paused_at: datetime | None) -> TaskType
         due=by_state[WaitState.DUE],
         running=by_state[WaitState.RUNNING],
         retrying=by_state[WaitState.RETRYING],
+        blocked=by_state[WaitState.BLOCKED],
         scheduled=by_state[WaitState.PLANNED],
         paused=by_state[WaitState.PAUSED],
         overdue=overdue_seconds(first_due_at, now) if is_due else 0.0,
@@ -122,6 +127,15 @@ def _read_status_of_type(agenda: Agenda, paused_at: datetime | None) -> TaskType
         body_bytes=sum(each.body_bytes for each in counts),
         is_estimate=agenda.is_long,
     )
+
+
+def _count_blocked(agenda: Agenda) -> list[StateCount]:
+    blocked = agenda.blocked.capped().select(retries.c.task_due_at)
+    ((total,),) = agenda.database.read_by_index(sa.select(sa.func.count()).select_from(blocked))
+    if not total:
+        return []
+    first = agenda.blocked.earliest(MAX_EXAMINED_DUE_TASKS)
+    return extrapolate(count_states(agenda.database, [first], agenda.now), total)
 
 
 def _read_most_frequent_error(database: Database, parts: Iterable[Part]) -> str | None:

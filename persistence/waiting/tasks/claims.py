@@ -18,12 +18,11 @@ from persistence.columns import Timestamp
 from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
+from persistence.engine.queries import limit_hidden_from_planner
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
 from persistence.waiting.encoding import (
-    IS_TRIED_TASK,
     MAY_HAVE_RUN_CONDITION,
     WAITING_COMMAND_COLUMNS,
     decode_row,
@@ -44,6 +43,8 @@ SUSPECT_CRASH_COUNT = 2
 _ANY_CRASH_COUNT = 2**31 - 1
 # Part of the reason of a dead letter, if an attempt of its task may have had an effect.
 UNKNOWN_RESULT_NOTICE = "Its work may have been done."
+# Only the death of its process should end the lease of a task with an ordering key.
+KEYED_LEASE_EXTENSION = timedelta(days=1)
 # After this time, a process tries again for a rate that another one has locked.
 LOCKED_RATE_RETRY_SECONDS = 0.02
 
@@ -57,6 +58,7 @@ class ClaimedTask(NamedTuple):
         message: Its stored body and properties.
         lease_id: The id of the claim.
         crash_count: How many earlier attempts in a row have ended without a result.
+        has_key: Whether it has an ordering key, so that no two attempts of it may overlap.
     """
 
     command_id: UUID
@@ -64,6 +66,7 @@ class ClaimedTask(NamedTuple):
     message: StoredCommand
     lease_id: UUID
     crash_count: int
+    has_key: bool = False
 
     @property
     def is_suspect(self) -> bool:
@@ -145,6 +148,7 @@ class TaskClaimer:
             "now": self._database.now(),
             "lease": lease.id,
             "lease_ends_at": lease.ends_at,
+            "keyed_lease_ends_at": lease.ends_at + KEYED_LEASE_EXTENSION,
             "crash_limit": _crash_limit(with_suspects),
             **self._scan_by_type[task_type].position.as_parameters(),
         }
@@ -156,6 +160,7 @@ class TaskClaimer:
                 StoredCommand(row.body, row.properties),
                 lease.id,
                 crash_count=row.starts - 1,
+                has_key=row.has_key,
             )
             for row in connection.execute(statement, parameters).all()
         ]
@@ -173,15 +178,6 @@ class TaskClaimer:
         (row,) = self._execute(statement, {"now": self._database.now()})
         message = StoredCommand(row.body, row.properties)
         return ClaimedTask(command_id, row.task_type, message, lease_id, crash_count=0)
-
-    def release(self, lease_ids: Collection[UUID], except_task_ids: Collection[UUID] = ()) -> None:
-        """Undo claims: their unfinished tasks are due at once, and no crash is counted."""
-        parameters = {
-            "ids": list(lease_ids),
-            "kept_ids": list(except_task_ids),
-            "now": self._database.now(),
-        }
-        self._execute(_build_release_statement(self._database.is_postgresql), parameters)
 
     def _execute(self, statement: sa.Executable, parameters: dict[str, Any]) -> Sequence[Any]:
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
@@ -283,34 +279,23 @@ def _build_claim_statement(is_postgresql: bool) -> sa.Executable:
     chosen_ids = sa.select(candidates.c.id).where(
         sa.or_(~is_suspect, candidates.c.id == first_suspect.scalar_subquery())
     )
+    has_key = retries.c.task_key.is_not(None)
+    lease_end = sa.case(
+        (has_key, sa.bindparam("keyed_lease_ends_at", type_=Timestamp)),
+        else_=sa.bindparam("lease_ends_at", type_=Timestamp),
+    )
     return (
         retries.update()
         .where(row_id_in_subquery(chosen_ids, is_postgresql))
         .values(
             starts=retries.c.starts + 1,
             task_lease=sa.bindparam("lease", type_=sa.Uuid),
-            task_due_at=sa.bindparam("lease_ends_at", type_=Timestamp),
+            task_due_at=lease_end,
             task_began_at=sa.func.coalesce(retries.c.task_began_at, NOW_BIND_PARAMETER),
         )
-        .returning(retries.c.command_id, retries.c.body, retries.c.properties, retries.c.starts)
-    )
-
-
-@cache
-def _build_release_statement(is_postgresql: bool) -> sa.Executable:
-    # One locked row must not keep the others from being released before the process exits.
-    leased_ids = (
-        sa.select(retries.c.id)
-        .where(IS_OWN_ROW, IS_TRIED_TASK)
-        .where(ColumnInListCondition(retries.c.task_lease))
-        .where(retries.c.command_id.not_in(sa.bindparam("kept_ids", expanding=True)))
-        .with_for_update(skip_locked=True)
-    )
-    return (
-        retries.update()
-        .where(row_id_in_subquery(leased_ids, is_postgresql))
-        .values(starts=retries.c.starts - 1, task_lease=None, task_due_at=NOW_BIND_PARAMETER)
-        .returning(retries.c.id)
+        .returning(
+            *retries.c["command_id", "body", "properties", "starts"], has_key.label("has_key")
+        )
     )
 
 

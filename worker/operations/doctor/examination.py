@@ -79,7 +79,12 @@ from worker.operations.doctor.report import DoctorReport
 from worker.operations.doctor.shards import check_command_exchange
 from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
 from worker.operations.doctor.subscriptions import check_ignored_events, check_subscriptions
-from worker.operations.doctor.tasks import check_schedule, check_tasks, find_throttled_handlers
+from worker.operations.doctor.tasks import (
+    check_schedule,
+    check_task_triggers,
+    check_tasks,
+    find_throttled_handlers,
+)
 from worker.operations.doctor.topic_permissions import check_topic_permissions
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.operations.schedule_status import read_schedule_status
@@ -132,6 +137,7 @@ def run_database_checks(
         check_shard_keys(reader, settings.component_name, settings.shard_keys)
         require_known_name(reader, settings.component_name)
         yield from check_parts_are_recorded(reader)
+        yield from check_task_triggers(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
         _mark_processes_and_work_unchecked(report)

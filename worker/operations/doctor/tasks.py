@@ -12,12 +12,14 @@ from persistence.processes.reports import ProcessStatus, recent_attempts, runnin
 from persistence.processes.task_reports import AttemptReport
 from persistence.waiting.reports.groups import group_of_pending_tasks
 from persistence.waiting.reports.task_status import TaskTypeStatus
+from persistence.waiting.tasks.order import find_missing_triggers
 from persistence.waiting.tasks.rates import Pace, is_rate_exhausted
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
 from worker.definition.task_handler import TaskHandlerClass, pace_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
     MAX_DELAY_SECONDS,
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
@@ -86,6 +88,17 @@ def check_tasks(
             yield from _check_rate(handler, pace, tasks_of_handler, attempts)
         else:
             yield from _check_threads(handler, tasks_of_handler, attempts, thread_count)
+
+
+def check_task_triggers(database: Database) -> FindingIterator:
+    """Report the missing triggers of those that keep tasks in order."""
+    if names := find_missing_triggers(database):
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            "task-triggers-missing",
+            f"Triggers of the table retries are missing or disabled: {', '.join(names)}. Tasks with"
+            " an ordering key may overlap, or stay blocked.",
+            "See docs/how-to/runbooks.md#task-triggers-missing.",
+        )
 
 
 def _check_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> FindingIterator:
@@ -272,6 +285,8 @@ def _explain_failing_tasks(
         period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
         gives_up_at = (tasks.failing_since + period).astimezone(UTC)
         summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
+    if blocked_count := sum(each.blocked for each in work.tasks):
+        summary += f" A failing task holds its ordering key. Blocked tasks: {blocked_count:,}."
     if tasks.failing > 1:  # The rates tell whether all calls fail, or only some.
         summary += f" {_describe_rates(recent_attempts(work.processes, [tasks.type]))}"
     return BACKLOG_CHECK_SUBJECT.warning(
