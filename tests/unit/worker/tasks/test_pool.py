@@ -24,7 +24,7 @@ class Calls(TaskHandler):
 
 
 class NamedTask(str):
-    is_suspect = False
+    is_suspect = has_key = False
 
 
 class Threads:
