@@ -15,6 +15,8 @@ from datetime import timedelta
 from pathlib import Path
 from time import monotonic, sleep, time
 
+from sqlalchemy import create_engine
+
 from domain import (
     AggregateRoot,
     Change,
@@ -26,7 +28,7 @@ from domain import (
     handles,
     message,
 )
-from worker import Aggregate, AsyncTaskHandler, TaskHandler, on_give_up
+from worker import Aggregate, AsyncTaskHandler, Service, ServiceHandler, TaskHandler, on_give_up
 
 MAX_WAIT_SECONDS = 300
 TIMEOUT = timedelta(seconds=float(os.environ.get("JOB_TIMEOUT", "18000")))
@@ -73,6 +75,12 @@ def follow_up_for(text: str) -> FollowUp:
     return FollowUp(job, after=timedelta(hours=1) if "delayed" in text else None)
 
 
+def with_jobs(change: Change, texts: list[str]) -> Change:
+    for follow_up in map(follow_up_for, texts):
+        change = change.then(follow_up.command, after=follow_up.after)
+    return change
+
+
 @dataclass
 class PlannerDTO:
     id: int
@@ -88,10 +96,22 @@ class Planner(AggregateRoot[PlannerDTO]):
 class PlannerHandler(CommandHandler[Planner]):
     @handles(Plan)
     def plan(self, command: Plan) -> Change:
-        change = self.saved(Planner(PlannerDTO(command.planner_id)), Planner.Planned())
-        for follow_up in map(follow_up_for, command.jobs):
-            change = change.then(follow_up.command, after=follow_up.after)
-        return change
+        planner = Planner(PlannerDTO(command.planner_id))
+        return with_jobs(self.saved(planner, Planner.Planned()), command.jobs)
+
+
+@message
+class Order(Command):
+    """Add these tasks by the application service."""
+
+    planner_id: int
+    jobs: list[str]
+
+
+class Office(ServiceHandler):
+    @handles(Order)
+    def order(self, command: Order) -> Change:
+        return with_jobs(self.done(), command.jobs)
 
 
 def read_journal(folder: Path) -> list[dict]:
@@ -151,6 +171,10 @@ class LoopJobs(AsyncTaskHandler):
 PLANNER = Aggregate(name="planner", handler=PlannerHandler)
 AGGREGATES = (PLANNER,)
 TASK_HANDLERS = (ThreadJobs, LoopJobs)
+engine = None
+if "OFFICE_URL" in os.environ:
+    engine = create_engine(os.environ["OFFICE_URL"], isolation_level=os.environ["OFFICE_LEVEL"])
+SERVICES = (Service(name="office", handler=Office, key="planner_id", database=engine),)
 
 # No migration creates this table, so other tests must not find it among the program's tables.
 TABLE = PLANNER.mapping.table

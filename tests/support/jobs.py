@@ -31,9 +31,9 @@ class Jobs:
     def call(self, *arguments: str) -> str:
         return self.system.call(*arguments, **self.settings)
 
-    def command(self, *jobs: str) -> SentCommand:
+    def command(self, *jobs: str, type: str = "planner.Plan") -> SentCommand:
         body = {"command_id": str(uuid4()), "planner_id": next(self._planner_ids), "jobs": jobs}
-        return SentCommand("planner.Plan", body, {})
+        return SentCommand(type, body, {})
 
     def plan(self, *jobs: str) -> None:
         """Add tasks by one command, and wait until they are stored."""

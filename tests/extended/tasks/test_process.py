@@ -70,12 +70,12 @@ def test_attempts_are_retried_while_tasks_hold_all_descriptors(errands):
     assert tasks.stop() == 0
 
 
-def test_the_list_tells_whose_process_is_gone_and_when_they_run_again(errands):
+def test_the_list_tells_whose_process_is_gone(errands):
     def explanations():
         listed = json.loads(errands.call("waiting", "list", "--json"))
         assert all(each["wait_state"] == "running" for each in listed)
-        assert all(each["is_abandoned"] == ("gone" in each["explanation"]) for each in listed)
-        return [each["explanation"] for each in listed], listed[0]["due_at"]
+        assert all(each["is_abandoned"] == ("silent" in each["explanation"]) for each in listed)
+        return [each["explanation"] for each in listed]
 
     def kill(process):
         process.signal(signal.SIGKILL)
@@ -90,19 +90,18 @@ def test_the_list_tells_whose_process_is_gone_and_when_they_run_again(errands):
         processes.append(errands.start(CALL_THREADS="1", CALL_TIMEOUT="21600"))
         errands.wait_for_attempt(number)
     wait_for(lambda: errands.system.count("processes", "role = 'tasks'") == 2, "both reports")
-    assert explanations()[0] == ["running in a task process"] * 2
+    assert explanations() == ["running in a task process"] * 2
 
     kill(processes[0])
-    (first, second), due_at = explanations()
-    time = due_at[:19].replace("T", " ")
-    assert first == f"its task process is gone; runs again at {time} UTC at the earliest"
+    first, second = explanations()
+    assert first == "its task process is silent; another one takes over once that has ended"
     assert second == "running in a task process"
 
     # The lease of an older release does not name its process.
     errands.system.execute(f"UPDATE retries SET task_lease = '{uuid4().hex}'")
-    assert explanations()[0] == ["running in a task process"] * 2
+    assert explanations() == ["running in a task process"] * 2
     kill(processes[1])
-    assert all("is gone" in each for each in explanations()[0])
+    assert explanations() == [first] * 2
 
 
 def test_a_forked_child_ends_when_it_returns_from_the_task(errands):
