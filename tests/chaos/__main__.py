@@ -18,6 +18,9 @@ from tests.chaos.run import Outcome, Plan, run
 from tests.chaos.scene import staged_on_clusters
 from tests.chaos.services import part as services
 from tests.chaos.subscriptions import part as subscriptions
+from tests.chaos.task_order import part as task_order
+from tests.chaos.task_order.run import QUICK_PLAN
+from tests.chaos.task_order.run import Plan as TaskOrderPlan
 from tests.chaos.tasks import part as tasks
 from tests.support.system import ROOT
 from tests.upgrades.release import Release
@@ -47,6 +50,12 @@ from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_
 )
 @click.option("--lanes", "only_lanes", is_flag=True, help="Run only the part on lanes.")
 @click.option(
+    "--task-order",
+    "only_task_order",
+    is_flag=True,
+    help="Run only the part on the order of tasks, in its full size.",
+)
+@click.option(
     "--flapping",
     "only_flapping",
     is_flag=True,
@@ -62,13 +71,22 @@ def main(
     only_subscriptions: bool,
     only_services: bool,
     only_lanes: bool,
+    only_task_order: bool,
     only_flapping: bool,
     beside: str | None,
     rabbitmq: str | None,
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
     has_named_part = any(
-        (only_deadlines, only_tasks, only_subscriptions, only_services, only_lanes, only_flapping)
+        (
+            only_deadlines,
+            only_tasks,
+            only_subscriptions,
+            only_services,
+            only_lanes,
+            only_task_order,
+            only_flapping,
+        )
     )
     if has_named_part and on_clusters is not None:
         raise click.UsageError("The option of another part excludes --cluster and --no-cluster.")
@@ -78,6 +96,8 @@ def main(
         raise click.UsageError("--services excludes --beside: it needs `Service(database=...)`.")
     if beside and only_lanes:
         raise click.UsageError("--lanes excludes --beside: it needs `LANES`.")
+    if beside and only_task_order:
+        raise click.UsageError("--task-order excludes --beside: it needs `ordering_key`.")
     runs_all_parts = not has_named_part and on_clusters is None
     console = Console()
     try:
@@ -97,6 +117,9 @@ def main(
                 results.append(_run_services(console))
             if (runs_all_parts and not beside) or only_lanes:
                 results.append(_run_lanes(console))
+            if (runs_all_parts and not beside) or only_task_order:
+                plan = TaskOrderPlan() if only_task_order else QUICK_PLAN
+                results.append(_run_task_order(console, plan))
             if runs_all_parts or only_flapping:
                 results.append(_run_flapping(console, root))
             if on_clusters is not True and not has_named_part:
@@ -149,6 +172,13 @@ def _run_lanes(console: Console) -> bool:
     with _progress(console) as say:
         outcome = lanes.run_on_private_servers(say)
     lanes.print_outcome(console, outcome)
+    return not outcome.harm
+
+
+def _run_task_order(console: Console, plan: TaskOrderPlan) -> bool:
+    with _progress(console) as say:
+        outcome = task_order.run_on_private_servers(plan, say)
+    task_order.print_outcome(console, outcome)
     return not outcome.harm
 
 

@@ -48,6 +48,7 @@ from worker.runtime.health import require_schema
 from worker.runtime.pause import Pause
 from worker.runtime.watchdog import Watchdog
 from worker.tasks import recording
+from worker.tasks import takeover as task_takeover
 from worker.tasks.attempt import FinishedAttempt, Succeeded
 
 
@@ -288,6 +289,16 @@ def lanes_without_keys() -> None:
     mutate(JobQueue, "__init__", with_a_key_for_each_job)
 
 
+def tasks_without_keys() -> None:
+    """Store each task without its ordering key."""
+    mutate(follow_ups_module, "header_of_ordering_key", lambda task: {})
+
+
+def takeover_without_lock() -> None:
+    """Take a silent task process for dead, even if it holds its lock."""
+    mutate(task_takeover, "is_lock_held", lambda database, name: False)
+
+
 MUTANTS: dict[str, Callable[[], None]] = {
     mutant.__name__: mutant
     for mutant in (
@@ -309,6 +320,8 @@ MUTANTS: dict[str, Callable[[], None]] = {
         real_commits,
         jobs_pass_a_failed_one,
         lanes_without_keys,
+        tasks_without_keys,
+        takeover_without_lock,
     )
 }
 

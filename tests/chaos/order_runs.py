@@ -42,9 +42,11 @@ def private_broker() -> Iterator[str]:
 
 
 @contextmanager
-def private_postgresql(folder: Path) -> Iterator[tuple[PostgreSQLServer, PostgreSQLCluster]]:
+def private_postgresql(
+    folder: Path, settings: Mapping[str, str] | None = None
+) -> Iterator[tuple[PostgreSQLServer, PostgreSQLCluster]]:
     """Start a PostgreSQL, and yield what creates databases on it, and what kills and starts it."""
-    cluster = PostgreSQLCluster(folder / "database")
+    cluster = PostgreSQLCluster(folder / "database", settings=settings)
     try:
         cluster.start()
         with closing(PostgreSQLServer(cluster.url())) as server:
@@ -54,11 +56,13 @@ def private_postgresql(folder: Path) -> Iterator[tuple[PostgreSQLServer, Postgre
 
 
 @contextmanager
-def system_on_private_database(amqp_url: str) -> Iterator[tuple[System, PostgreSQLCluster]]:
+def system_on_private_database(
+    amqp_url: str, server_settings: Mapping[str, str] | None = None
+) -> Iterator[tuple[System, PostgreSQLCluster]]:
     """Start a PostgreSQL, and yield it with a migrated component that has the table `orders`."""
     with ExitStack() as stack:
         folder = stack.enter_context(server_folder("chaos-orders"))
-        server, database = stack.enter_context(private_postgresql(folder))
+        server, database = stack.enter_context(private_postgresql(folder, server_settings))
         database_url = stack.enter_context(server.database())
         system = stack.enter_context(running_system(amqp_url, database_url, folder))
         system.migrate()

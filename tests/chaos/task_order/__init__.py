@@ -1,0 +1,1 @@
+"""Tasks with ordering keys, while their processes are killed, stopped and frozen."""
