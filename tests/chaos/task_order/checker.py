@@ -37,7 +37,7 @@ class Attempt:
 def read_attempts(folder: Path, killed_at: Mapping[int, float]) -> list[Attempt]:
     """Return the attempts, the earliest first.
 
-    One without a result ends at the kill of its process, or else with the last note of that.
+    One that has noted no end lasts until its process is killed, or has written its last note.
     """
     attempts, latest, last_note_at = [], {}, {}
     # What follows the last line break may be half written.
@@ -50,7 +50,7 @@ def read_attempts(folder: Path, killed_at: Mapping[int, float]) -> list[Attempt]
         latest[pid, number].event = event
         latest[pid, number].ended_at = last_note_at[pid] = float(time)
     for attempt in attempts:
-        if not attempt.has_result:
+        if attempt.event in ("begun", "held"):
             attempt.ended_at = killed_at.get(attempt.pid, last_note_at[attempt.pid])
     return sorted(attempts, key=lambda attempt: attempt.began_at)
 

@@ -88,7 +88,10 @@ def _attempt(task: Step) -> Iterator[None]:
         yield
         if random() < FAILURE_SHARE:
             raise ConnectionError("No answer.")
-    except BaseException:
+    except asyncio.CancelledError:
+        _note(task, "cancelled")
+        raise
+    except ConnectionError:
         _note(task, "failed")
         raise
     _note(task, "succeeded")
