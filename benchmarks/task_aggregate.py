@@ -36,6 +36,9 @@ class CallProvider(Task):
     entity_id: EntityID
     value: str
 
+    def ordering_key(self) -> str | None:
+        return f"entity {self.entity_id}" if "BENCH_TASK_KEYS" in os.environ else None
+
 
 @dataclass(frozen=True, kw_only=True)
 class StoreResult(InternalCommand):

@@ -171,10 +171,10 @@ class LoopJobs(AsyncTaskHandler):
 PLANNER = Aggregate(name="planner", handler=PlannerHandler)
 AGGREGATES = (PLANNER,)
 TASK_HANDLERS = (ThreadJobs, LoopJobs)
-engine = None
-if "OFFICE_URL" in os.environ:
-    engine = create_engine(os.environ["OFFICE_URL"], isolation_level=os.environ["OFFICE_LEVEL"])
-SERVICES = (Service(name="office", handler=Office, key="planner_id", database=engine),)
+options = {}  # The previous release, which also runs this file, has no `database`.
+if url := os.environ.get("OFFICE_URL"):
+    options["database"] = create_engine(url, isolation_level=os.environ["OFFICE_LEVEL"])
+SERVICES = (Service(name="office", handler=Office, key="planner_id", **options),)
 
 # No migration creates this table, so other tests must not find it among the program's tables.
 TABLE = PLANNER.mapping.table

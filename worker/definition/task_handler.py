@@ -175,6 +175,7 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     **Timeouts.** An attempt that exceeds `timeout` fails with `TaskTimeout`, whose traceback shows
     where it was. Its thread is then *overdue*: it goes on, and counts against `concurrency` until
     it returns. Its success still counts unless the task has ended, but its exception is ignored.
+    For a task with an ordering key, the attempt does not fail: the result of its thread counts.
 
     A class whose threads are all overdue begins no task. If that lasts five minutes, or if no other
     class can go on, the process lets the running attempts end, and exits with 70.
@@ -184,8 +185,8 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
     you start `worker tasks` yourself, that is left to the container or to systemd.
 
     **Outages of the database.** Running attempts go on, and their results stay in memory until the
-    database takes them. If the process dies meanwhile, or if a lease ends and another process
-    claims the task first, the task runs again. An error in `self.queries(…)` is an exception of the
+    database takes them. If the process dies meanwhile, or reaches the database 20 seconds later
+    than another one, the task runs again. An error in `self.queries(…)` is an exception of the
     method, and so a failed attempt.
 
     Args:

@@ -17,7 +17,7 @@ def waiting_json(command: CommandView) -> Json:
             that a task names. In a list, it is null if the body is larger than 4,096 bytes.
         sent (integer): Always 0.
         is_running (boolean): Whether a process holds the task's lease. If that process dies, the
-            value stays true until the lease ends.
+            value stays true until another one takes over.
         is_planned (boolean): Whether it only waits for a date that has not come, also after
             `RetryLater`.
         is_task (boolean): Whether it is a task.

@@ -88,6 +88,9 @@ class Takeover:
         lease_by_task = self._leases.of_tasks([task.command_id for task in tasks])
         for task in tasks:
             if lease_by_task.get(task.command_id) != task.lease_id:
+                log.error(
+                    "a running task has been taken over; exiting", command=str(task.command_id)
+                )
                 raise LeaseLost(task.command_id)
 
     def _resume_after_gap(self) -> None:

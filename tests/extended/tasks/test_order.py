@@ -85,7 +85,7 @@ def test_the_commands_of_one_batch_keep_their_order(jobs):
     ("job", "words"),
     [
         ("a1 delayed", "Delay a command that adds the task instead"),
-        ("a1 raising-key", "has raised in `ordering_key`: LookupError"),
+        ("a1 raising-key", "has raised in `ordering_key`: no such key"),
         ("a1 number-key", "must return a text or None from `ordering_key`, not int"),
     ],
 )
@@ -233,8 +233,7 @@ def test_the_metrics_and_the_doctor_count_blocked_tasks(jobs):
     assert "Blocked tasks: 2." in findings["tasks-failing"]
     port = find_free_port()
     jobs.system.start("relay", HTTP_PORT=str(port), **jobs.settings)
-    labels = {"type": "task.ThreadJob", "state": "blocked"}
-    wait_for(lambda: metric(port, "tasks", **labels) == 2, "the metric")
+    wait_for(lambda: metric(port, "tasks", 'state="blocked"') == 2, "the metric")
 
 
 def test_the_runbook_restores_the_triggers_that_the_doctor_misses(system):
@@ -246,7 +245,7 @@ def test_the_runbook_restores_the_triggers_that_the_doctor_misses(system):
         system.execute("DELETE FROM retries WHERE task_due_at <> due_at")
         assert "task_joins_key, task_leaves_key" in doctor_findings(jobs)["task-triggers-missing"]
     finally:
-        system.execute(pages.example("docs/how-to/runbooks.md", "task triggers"))
+        system.execute(pages.example("how-to/runbooks.md", "task triggers"))
     assert "task-triggers-missing" not in doctor_findings(jobs)
     jobs.start()
     jobs.wait_until_done()

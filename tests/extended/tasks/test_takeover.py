@@ -117,7 +117,7 @@ def test_a_process_that_was_cut_off_exits_when_it_finds_its_task_taken(system, p
     jobs.wait_for("a1 begin", times=2)
     proxy.up()
     assert cut_off.wait() == HUNG_EXIT_CODE
-    assert "has been taken from this process" in cut_off.log()
+    assert "a running task has been taken over; exiting" in cut_off.log()
 
 
 def test_a_late_success_does_not_pass_the_key_on_while_another_attempt_runs(system, proxied):

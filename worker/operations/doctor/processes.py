@@ -160,7 +160,7 @@ def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> CheckFinding
     if not latest.hung_command:
         remedy += f" If process {latest.pid} still exists, it is frozen: kill it."
     if latest.role == ROLE_TASKS:
-        remedy += " Its tasks run again when their leases expire."
+        remedy += " Once it has ended, another task process runs its tasks again."
     elif latest.role == ROLE_CONSUMER:
         remedy += " RabbitMQ requeues its unacknowledged messages."
     return PROCESSES_CHECK_SUBJECT.warning("processes-crashed", sentence, remedy, page="/processes")
