@@ -25,7 +25,8 @@ TICK_SECONDS = 0.025
 # Reading `pg_locks` briefly stops all who take locks. So it is done only for a slow statement.
 SLOW_STATEMENT_SECONDS = 0.04
 # A lane's transaction ends soon, and one that gave way to it would only have to be repeated.
-LANE_WAIT_SECONDS = 2.0
+# But PostgreSQL looks for a deadlock after a second, and `WHEN OTHERS` would swallow that error.
+LANE_WAIT_SECONDS = 0.7
 IDLE_SECONDS = 1.0  # After so long without work, the thread ends, and its session with it.
 _CANCEL_TIMEOUT_SECONDS = 5.0
 _BLIND_SHARE_OF_DEADLINE = 0.8  # Our statement timeout, which fails a command, comes at 0.9.
@@ -160,8 +161,9 @@ class Attendant:
                 watches = list(self._watches)
                 notifications = self._notifications
                 self._notifications = set()
-            if slow := [watch for watch in watches if _has_slow_statement(watch)]:
-                waits = self._read_waits(slow, watches)
+            # Each pid is read once, because behind a pooler it ends with the transaction.
+            if slow := {watch: watch.pid for watch in watches if _has_slow_statement(watch)}:
+                waits = self._read_waits(list(slow.values()), watches)
                 self._end_long_wait(slow, waits)
                 collision_count = sum(wait.is_collision for wait in waits or ())
                 self.collision_seconds += collision_count * (monotonic() - slept_at)
@@ -177,15 +179,14 @@ class Attendant:
             self._thread = None
             return True
 
-    def _read_waits(self, slow: list[Watch], watches: list[Watch]) -> list[LockWait] | None:
-        pids = [watch.pid for watch in slow]
+    def _read_waits(self, pids: list[int], watches: list[Watch]) -> list[LockWait] | None:
         all_pids = [watch.pid for watch in watches if watch.pid]
         rows = self._query_value(_SELECT_WAITS, pids=pids, all_pids=all_pids)
         return None if rows is None else list(map(LockWait._make, rows))
 
-    def _end_long_wait(self, slow: list[Watch], waits: list[LockWait] | None) -> None:
+    def _end_long_wait(self, slow: dict[Watch, int], waits: list[LockWait] | None) -> None:
         """Cancel the oldest wait that is too long. Only one, since that may free the others."""
-        watch_by_pid = {watch.pid: watch for watch in slow}
+        watch_by_pid = {pid: watch for watch, pid in slow.items()}
         for watch in slow:
             is_lost_from_sight = (
                 waits is None and monotonic() > watch.busy_since + self._blind_seconds
@@ -201,7 +202,7 @@ class Attendant:
 
     def _cancel(self, watch: Watch, wait: LockWait) -> None:
         with watch.mutex:
-            if watch not in self._watches:
+            if watch not in self._watches or watch.pid != wait.pid:
                 return
             watch.is_cancelled = True  # first, since the error may come at once
             watch.holder = wait.holder

@@ -38,6 +38,8 @@ _STORAGE_CODES = ("53100", "SQLITE_FULL", "SQLITE_IOERR", "SQLITE_READONLY", "SQ
 _READ_ONLY_CODE = "25006"
 _OWN_TRANSACTION_CODES = ("25001", "2D000")
 
+# As one text, since some releases of psycopg overlook a rollback whose text they have cached.
+_EMPTY_ROLLBACK = "SAVEPOINT examination; ROLLBACK TO examination; RELEASE examination"
 # A frozen or killed process must not keep the application's rows. No result depends on these.
 _END_WITH_PROCESS = """
     SELECT pg_backend_pid(), count(set_config(name, value, %(is_local)s))
@@ -151,8 +153,7 @@ class HeldConnection:
         facts = examination.examine_postgresql(self.database, driver, self._terms)
         # After any rollback, psycopg forgets its prepared statements, which may be outdated.
         if not was_idle:  # A hook of the pool has begun the transaction, which must go on.
-            for verb in ("SAVEPOINT", "ROLLBACK TO", "RELEASE"):
-                driver.cursor().execute(f"{verb} examination")
+            driver.cursor().execute(_EMPTY_ROLLBACK)
             return facts._replace(pid=0)
         driver.rollback()
         if facts.pid:

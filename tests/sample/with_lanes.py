@@ -79,7 +79,7 @@ def act(session, key, number, action):
         case "hold for long":
             add_to_total(session, 0)
             meet(number)
-            sleep(0.6)
+            sleep(0.4)
         case "hang with a lock":
             add_to_total(session, 0)
             meet(number)

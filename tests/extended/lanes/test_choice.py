@@ -17,6 +17,25 @@ from worker.definition.component import read_definition
 from worker.runtime.exceptions import SettingsError
 
 MAIN = {"MainThread"}
+# A command that writes the journal then runs alone.
+READING_TRIGGER = """
+    CREATE FUNCTION peek() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN PERFORM count(*) FROM totals; RETURN NEW; END';
+    CREATE TRIGGER peek BEFORE INSERT ON journal FOR EACH ROW EXECUTE FUNCTION peek()
+"""
+
+
+def test_a_command_that_runs_alone_passes_none_of_its_key(system):
+    steps = Steps(system, "aggregate")
+    system.execute(READING_TRIGGER)
+    subscriber = system.subscriber()
+    system.start("relay", **steps.settings)
+    consumer = steps.start_and_warm_up()
+    drive = steps.step(1)
+    steps.apply(consumer, [command("driver.Rest", driver_id=1), drive, steps.step(2)])
+    wait_for(lambda: subscriber.distinct() == 6, "the events")
+    numbers = [each.body["number"] for each in subscriber.heard][3:]
+    assert numbers.index(0) < numbers.index(drive.body["number"])
 
 
 def test_the_variable_changes_the_number(system):

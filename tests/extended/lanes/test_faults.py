@@ -19,6 +19,32 @@ SLEEP_FOR_FIRST_DRIVER = """
     CREATE TRIGGER sleep BEFORE UPDATE ON drivers FOR EACH ROW WHEN (NEW.id = 1)
         EXECUTE FUNCTION sleep()
 """
+# Driver 2 closes the cycle just before PostgreSQL would look for a deadlock of driver 1.
+SWALLOW_LATE_DEADLOCK = """
+    CREATE FUNCTION count_up() RETURNS trigger LANGUAGE plpgsql AS $$
+    DECLARE began timestamptz;
+    BEGIN
+        UPDATE totals SET amount = amount + 1 WHERE id = NEW.id % 2;
+        IF NEW.id = 1 THEN
+            PERFORM pg_sleep(0.3);
+        ELSE
+            FOR i IN 1..40 LOOP
+                SELECT min(waitstart) INTO began FROM pg_locks
+                WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid));
+                EXIT WHEN began IS NOT NULL;
+                PERFORM pg_sleep(0.02);
+            END LOOP;
+            PERFORM pg_sleep_until(began + interval '0.997 s');
+        END IF;
+        BEGIN
+            UPDATE totals SET amount = amount + 1 WHERE id = 1 - NEW.id % 2;
+        EXCEPTION WHEN OTHERS THEN NULL;
+        END;
+        RETURN NEW;
+    END $$;
+    CREATE TRIGGER count_up BEFORE UPDATE ON drivers FOR EACH ROW WHEN (NEW.id IN (1, 2))
+        EXECUTE FUNCTION count_up()
+"""
 
 
 def line_of(consumer, event):
@@ -37,6 +63,14 @@ def test_lanes_that_deadlock_fail_no_command(system, kind):
     assert steps.numbers_by_key() == numbers_by_key(commands)
     assert system.count("dead_letters") == 0
     assert system.query("SELECT last_value FROM journal_id_seq")[0][0] > 3 + 4, "one ran again"
+
+
+def test_a_trigger_cannot_swallow_a_deadlock_that_closes_late(system):
+    steps = Steps(system, "aggregate")
+    system.execute(SWALLOW_LATE_DEADLOCK)
+    consumer = steps.start_and_warm_up()
+    steps.apply(consumer, [steps.step(1), steps.step(2)])
+    assert system.query("SELECT amount FROM totals") == [(2,), (2,)]
 
 
 @pytest.mark.parametrize("kind", ["aggregate", "service"])
