@@ -54,4 +54,12 @@ FROM pg_proc
 WHERE pronamespace = quote_ident(:'old')::regnamespace AND proname IN (
     'audit_days', 'audit_ended', 'audit_is_append_only', 'audit_is_logged', 'audit_is_ours', 'audit_masked'
 ) \gexec
+
+-- The same for the function that orders tasks.
+SELECT format('ALTER FUNCTION %s SET SCHEMA %I', oid::regprocedure, :'new'),
+    replace(
+        replace(pg_get_functiondef(oid), format('%I.retries', :'old'), format('%I.retries', :'new')),
+        format('%I.order_tasks', :'old'), format('%I.order_tasks', :'new')
+    )
+FROM pg_proc WHERE pronamespace = quote_ident(:'old')::regnamespace AND proname = 'order_tasks' \gexec
 COMMIT;

@@ -411,6 +411,8 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
         is_invalidated = getattr(error, "connection_invalidated", False)
         is_connection_lost = isinstance(error, _CONNECTION_ERRORS) or is_invalidated
         return DatabaseUnavailable if is_connection_lost else StatementRefused
+    if _is_next_task_locked(cause):
+        return ConcurrentWrite
     error_class = _classify_code(code, _postgresql_error_field(cause, "source_function"))
     is_mistake = (
         error_class is AmbiguousDatabaseError
@@ -418,6 +420,12 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
         or not code_of_database(cause)
     )
     return StatementRefused if is_mistake and vars(cause).get(_OF_PROJECT) else error_class
+
+
+def _is_next_task_locked(error: BaseException) -> bool:
+    """Tell whether the trigger that passes on an ordering key has met a locked task."""
+    is_nowait = code_of_database(error) == "55P03" and not is_lock_timeout_or_deadlock(error)
+    return is_nowait and "order_tasks()" in (_postgresql_error_field(error, "context") or "")
 
 
 def blame_project(error: BaseException) -> None:

@@ -235,14 +235,13 @@ class LockSession:
                 self._configure_session()
             return True
 
-    def acquire_for_life(self, name: str) -> bool:
-        """Try to take a lock that stays while this process is frozen; return False if held."""
-        is_acquired = self.acquire(name)
+    def acquire_for_life(self) -> bool:
+        """Do as `acquire`, but keep the lock while the process is frozen and its host answers."""
+        is_acquired = self.acquire()
         if is_acquired and self._database.is_postgresql:
             with self._translating_errors():
                 self._connection.execute(text("SET idle_session_timeout = 0"))
-                # It would also end the session once unread notifications have filled the socket.
-                self._connection.execute(text("SET tcp_user_timeout = 0"))
+                self._connection.execute(text("SET tcp_user_timeout = '25s'"))
         return is_acquired
 
     def is_held_by_another(self) -> bool:

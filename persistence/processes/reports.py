@@ -16,7 +16,7 @@ from time import time
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import bindparam, case, select
+from sqlalchemy import bindparam, case, func, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
@@ -438,6 +438,14 @@ def read_task_process_signs(
         TaskProcessSign(row.id, row.seen_at > overdue_before, row.has_stopped)
         for row in database.read(_SELECT_TASK_PROCESS_SIGNS, parameters)
     ]
+
+
+def read_task_process_silence(database: Database, component_name: str) -> float:
+    """Return the seconds since any task process has reported; 0 if none is known."""
+    query = select_filtered_by_component(process_table, func.max(_process_table_columns.seen_at))
+    query = query.where(_process_table_columns.role == ROLE_TASKS)
+    ((seen_at,),) = database.read(query, {"component": component_name})
+    return (database.now() - seen_at).total_seconds() if seen_at else 0.0
 
 
 def list_processes(

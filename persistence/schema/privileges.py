@@ -122,6 +122,8 @@ def _execute_raw_sql(connection: sa.Connection, statement: str) -> None:
 
 def _compare_grants_with_intended(connection: sa.Connection) -> ExcessAndMissingGrants:
     excess = _excess_grants_on_table(connection, "audit", OWNER_ONLY_AUDIT_PRIVILEGES)
+    # A trigger on this table would run inside the owner's function that orders tasks.
+    excess += _excess_grants_on_table(connection, "retries", ("TRIGGER",))
     for history in histories():
         table = connection.dialect.identifier_preparer.quote(history.version_table)
         excess += _excess_grants_on_table(connection, table, OWNER_ONLY_VERSION_TABLE_PRIVILEGES)

@@ -195,9 +195,9 @@ def _require_completion(findings: Findings, unsent_count: int | None) -> None:
     if unsent_count:
         raise click.ClickException(
             f"Messages that the relay has yet to send: {unsent_count}. That includes commands that"
-            " have arrived meanwhile, and running tasks with an ordering key. Matching incoming and"
-            " waiting commands were cancelled, but nothing else was erased. Run this command again"
-            " when the messages have been sent."
+            " have arrived meanwhile, and running tasks with an ordering key. The other matching"
+            " incoming and waiting commands were cancelled, but nothing else was erased. Run this"
+            " command again when the messages have been sent, and those tasks have ended."
             + (_STUCK_PUBLICATIONS_ADVICE if "outbox_publications" in findings.rows else "")
         )
     if findings.unsearched:

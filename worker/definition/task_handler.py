@@ -186,7 +186,8 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
 
     **Outages of the database.** Running attempts go on, and their results stay in memory until the
     database takes them. If the process dies meanwhile, or reaches the database 20 seconds later
-    than another one, the task runs again. An error in `self.queries(…)` is an exception of the
+    than another one, the task runs again. So it may if its lease has ended, and a new process
+    starts in the seconds after the outage. An error in `self.queries(…)` is an exception of the
     method, and so a failed attempt.
 
     Args:

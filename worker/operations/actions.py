@@ -28,8 +28,10 @@ from persistence.outbox.publications import UnsentPublications
 from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.search.person_search import PersonSearch
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.reports.rescheduling import reschedule
+from persistence.waiting.tasks.lease_store import revoke_leases_of_dead_processes
 from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
@@ -50,7 +52,11 @@ from worker.operations.replaying import (
 )
 from worker.operations.republishing import ProgressCallback, Republication
 from worker.operations.task_control import require_pausable_type
-from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
+from worker.operations.waiting import (
+    cancel_commands_in_one_transaction,
+    cancel_waiting_command,
+    plan_cancellation,
+)
 from worker.processing.decoding import OVERSIZED_BODY_PARSE_LIMIT_FACTOR
 from worker.relay.unsendable import set_publications_aside
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
@@ -263,6 +269,8 @@ class OperatorActions:
         """
         if isinstance(to, timedelta):
             to = self.component.database.now() + to
+        if to and to >= NEVER_DUE_TIMESTAMP - timedelta(days=1):
+            raise InvalidInput(f"Choose a time well before the year {NEVER_DUE_TIMESTAMP:%Y}.")
         action = "waiting move" if to else "waiting now"
         self.record(action, to=to, **filters, ids=ids, commands=len(ids))
         moved_ids = reschedule(*self.scope, ids, to)
@@ -275,14 +283,21 @@ class OperatorActions:
         """
         self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
         not_waiting: list[UUID] = []
-        for batch in self.waiting.batches(ids):
+        keyed_ids = self.waiting.keyed_tasks_among(ids)
+        if keyed_ids:  # They cannot be cancelled while they count as running.
+            revoke_leases_of_dead_processes(
+                self.component.database, self.component.settings.component_name
+            )
+        plan = plan_cancellation(ids, keyed_ids, self.component.database.now())
+        for batch in self.waiting.batches(list(plan)):
+            times = {command_id: plan[command_id] for command_id in batch}
             cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
             with suppress(ConcurrentWrite, TransactionConflict):
-                cancelled_ids = cancel_commands_in_one_transaction(self.component, batch)
+                cancelled_ids = cancel_commands_in_one_transaction(self.component, times)
             for command_id in batch:
                 if command_id not in cancelled_ids and not cancel_waiting_command(
-                    self.component, command_id
+                    self.component, command_id, plan[command_id]
                 ):
                     not_waiting.append(command_id)
         return not_waiting

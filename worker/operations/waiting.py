@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from datetime import datetime, timedelta
 from difflib import get_close_matches
 from uuid import UUID
 
@@ -123,7 +124,22 @@ def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
     return "is due or is being applied, and was not changed"
 
 
-def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
+def plan_cancellation(
+    command_ids: Sequence[UUID], keyed_task_ids: Sequence[UUID], now: datetime
+) -> dict[UUID, datetime | None]:
+    """Return the order in which to cancel commands, with the time of each one's dead letter.
+
+    Tasks with an ordering key go from the last to the first, because otherwise each transaction
+    would let the next one run. Their times keep the original order for a replay.
+    """
+    times = {each: now + timedelta(microseconds=rank) for rank, each in enumerate(keyed_task_ids)}
+    others = dict.fromkeys(each for each in command_ids if each not in times)
+    return others | dict(reversed(times.items()))
+
+
+def cancel_waiting_command(
+    component: Component, command_id: UUID, died_at: datetime | None = None
+) -> bool:
     """End a waiting command as failed, with a dead letter. Return False if it is not waiting.
 
     If a consumer is applying the command, the transaction that commits first wins. After the
@@ -135,7 +151,7 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
     for _ in range(MAX_CANCEL_ATTEMPTS):
         with suppress(ConcurrentWrite):
             # A consumer's attempt has just failed, or has ended the command.
-            return bool(cancel_commands_in_one_transaction(component, [command_id]))
+            return bool(cancel_commands_in_one_transaction(component, {command_id: died_at}))
     raise ConcurrentWrite(
         f"The command {command_id} was not cancelled, because a consumer keeps retrying it."
         " Try again."
@@ -143,16 +159,16 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
 
 
 def cancel_commands_in_one_transaction(
-    component: Component, command_ids: Sequence[UUID]
+    component: Component, died_at_by_id: Mapping[UUID, datetime | None]
 ) -> set[UUID]:
     """Cancel waiting commands in one transaction. Return the ids of those that were cancelled."""
     cancelled_ids = set()
     with component.open_batch() as batch:
         handlers = BuiltinHandlers(batch, component, Recorder(batch, component))
-        batch.inbox.read(command_ids)
-        for command_id in command_ids:
+        batch.inbox.read(list(died_at_by_id))
+        for command_id, died_at in died_at_by_id.items():
             with suppress(DomainError):
-                handlers.cancel(command_id)
+                handlers.cancel(command_id, died_at)
                 cancelled_ids.add(command_id)
         batch.commit()
     return cancelled_ids

@@ -1,6 +1,8 @@
 """The handlers of the commands that every component has: `CancelCommand` and `SendSnapshot`."""
 
 from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from uuid import UUID
 
@@ -58,9 +60,9 @@ class BuiltinHandlers:
         self._batch.outbox.add(outcome)
         return outcome
 
-    def cancel(self, command_id: UUID) -> None:
+    def cancel(self, command_id: UUID, died_at: datetime | None = None) -> None:
         """Cancel a waiting command, making it a dead letter. Raises `NotFound` or `NotWaiting`."""
-        self._fail_as_cancelled(self._find_waiting(command_id))
+        self._fail_as_cancelled(self._find_waiting(command_id), died_at)
 
     def _handle_cancel(self, command: CancelCommand, message: ReceivedMessage) -> OutgoingMessage:
         target = self._find_waiting(command.cancels)
@@ -89,7 +91,7 @@ class BuiltinHandlers:
         item = inspect_message(self._component, message_from_stored_command(command))
         return item._replace(command_id=CommandID(command_id), row=row)
 
-    def _fail_as_cancelled(self, target: DecodedMessage) -> None:
+    def _fail_as_cancelled(self, target: DecodedMessage, died_at: datetime | None = None) -> None:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
         wait = target.row.wait
@@ -104,6 +106,7 @@ class BuiltinHandlers:
         dead_letter = build_dead_letter(
             target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
         )
+        dead_letter = replace(dead_letter, died_at=died_at)
         self._recorder.record_failed(target, dead_letter, "It was cancelled before it was applied.")
 
     def _cancel_permission_denial_reason(

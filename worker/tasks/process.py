@@ -18,7 +18,6 @@ from uuid import UUID
 from persistence.engine import errors
 from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
-from persistence.waiting.leases import owner_lock_prefix, owner_of
 from persistence.waiting.tasks.claims import ClaimedTask
 from persistence.write_probe import check_database_writable
 from worker.component import Component
@@ -80,10 +79,7 @@ class TaskProcess:
         )
         # Before any thread queries: SQLAlchemy's listeners must not change while they are in use.
         install_number_column_check(self._query_database)
-        process_id = health.activity.process_id
-        name = settings.component_name
-        lock_name = owner_lock_prefix(name) + owner_of(process_id)
-        self._wakeup = Wakeup(settings.open_database(connections=1), name, lock_name)
+        self._wakeup = Wakeup(settings.open_database(connections=1), settings.component_name)
         is_postgresql = component.database.is_postgresql
         self._poll_seconds = POSTGRESQL_POLL_SECONDS if is_postgresql else SQLITE_POLL_SECONDS
 
@@ -101,6 +97,7 @@ class TaskProcess:
         self._loop_watch = LoopWatch(self._loop, self._loop_pools) if self._loop else None
         self._reporter = TaskReporter(component, health, self._pools)
         self._result_buffer = ResultBuffer(component, self._reporter, health.tick)
+        process_id = health.activity.process_id
         self._takeover = Takeover(component, process_id, self._running_keyed_tasks)
         self._starter = TaskStarter(component, pool_by_type, self._result_buffer, process_id)
         self._reporter.export_throttling(self._starter.is_throttled)
@@ -128,17 +125,17 @@ class TaskProcess:
                     raise
                 self._release_unfinished_tasks(crashed_ids=_find_key_holders(stuck_pool))
                 self._leave_lifespans()
-        if (
-            not self._running_keyed_tasks()
-        ):  # Otherwise the lock must last as long as their threads.
-            self._wakeup.close()
+        self._wakeup.stop_listening()
+        # Otherwise the lock must last as long as their threads.
+        if not self._running_keyed_tasks():
+            self._takeover.life_lock.release()
         log.info("stopped")
         if stuck_pool:
             raise TaskThreadsStuck(stuck_pool.name)
 
     def _require_usable_database(self) -> None:
         if self._retry_database.seconds:
-            self._takeover.note_outage_at_start()
+            self._takeover.note_outage()
         require_schema(self._component.database, self._component.definition.mappings)
         check_database_writable(self._component.database)
         ownership.remember_keys(self._component)
@@ -166,7 +163,6 @@ class TaskProcess:
         log.info("running tasks", threads={pool.name: pool.size for pool in self._pools})
         stuck_pool = None
         with suppress(StopRequested):  # The time to drain has passed during an outage.
-            self._wait(0)  # This takes the lock, before the first claim.
             while not self._stop and not stuck_pool:
                 self._wait(self._record_and_claim())
                 stuck_pool = self._find_pool_that_needs_restart()
@@ -266,6 +262,8 @@ class TaskProcess:
         except errors.PersistenceError as error:  # The results stay in memory.
             self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
             self._retry_database.record_failure(error)
+            if isinstance(error, errors.DatabaseUnavailable):
+                self._takeover.note_outage()
             self._reporter.note_load(len(self._result_buffer.tasks))
             self._pause(self._retry_database.next_delay())
             return 0.0

@@ -61,7 +61,7 @@ class ResultBuffer:
             count = count_for_one_transaction(self._attempts)
             try:
                 self._record_first(count)
-            except _ERRORS_OF_ONE_RESULT:
+            except (*_ERRORS_OF_ONE_RESULT, errors.ConcurrentWrite):
                 for _ in range(count):
                     self._record_first_alone()
 
@@ -86,7 +86,9 @@ class ResultBuffer:
         self._report_alive()
         try:
             recorded = record_attempts(self._component, attempts)
-        except errors.ConcurrentWrite:  # An operator has cancelled one of the tasks just now.
+        except errors.ConcurrentWrite:  # An operator is cancelling one of the tasks, or the next.
+            if len(attempts) > 1:
+                raise
             self._postponed += attempts
             return
         self._postponed += recorded.postponed

@@ -11,18 +11,21 @@ from time import monotonic
 from uuid import UUID
 
 from persistence.engine.process_locks import is_lock_held, list_file_locks, remove_file_lock
-from persistence.processes.reports import read_task_process_signs
+from persistence.processes.reports import TaskProcessSign, read_task_process_signs
 from persistence.waiting.leases import Owner, owner_lock_prefix, owner_of
 from persistence.waiting.tasks.claims import ClaimedTask
 from persistence.waiting.tasks.lease_store import LeaseStore
 from worker.component import Component
 from worker.runtime.exceptions import LeaseLost
 from worker.runtime.logs.logger import log
+from worker.tasks.life_lock import LifeLock
 
 LOOK_SECONDS = 2.5
 SILENCE_SECONDS = 20.0
-# If this process has not looked or not reported for longer, the database may have been away.
+# A shorter outage cannot outlast the margin of a lease.
 MAX_GAP_SECONDS = 10.0
+# All leases are read this often, to find those of a process that has never reported.
+SEARCH_SECONDS = 600.0
 
 
 class Takeover:
@@ -32,6 +35,9 @@ class Takeover:
         component: The component whose tasks these are.
         process_id: The key of this process in the table `processes`.
         running_keyed_tasks: Returns the tasks with an ordering key that run in this process.
+
+    Attributes:
+        life_lock: The lock of this process.
     """
 
     def __init__(
@@ -44,17 +50,20 @@ class Takeover:
         self._component_name = component.settings.component_name
         self._leases = LeaseStore(self._database, self._component_name)
         self._lock_prefix = owner_lock_prefix(self._component_name)
+        lock_database = component.settings.open_database(connections=1)
+        self.life_lock = LifeLock(lock_database, self._lock_prefix + owner_of(process_id))
         self._process_id = process_id
         self._running_keyed_tasks = running_keyed_tasks
-        self._watched: set[Owner] | None = None  # They may have leases. None if that is unknown.
-        # These times are those of `monotonic`. A contact is a look that finds our own report.
+        self._watched: set[Owner] = set()  # They may have leases.
+        self._has_met_outage = False  # since the last look
+        # These times are those of `monotonic`.
         self._looked_at = -inf
-        self._contact_at = monotonic()
-        self._in_contact_since = monotonic()
+        self._searched_at = -inf
+        self._reported_at = -inf  # when a look last found a recent report of this process
+        self._may_judge_at = inf
 
-    def note_outage_at_start(self) -> None:
-        """Assume that the database has been away for long."""
-        self._contact_at = -inf
+    def note_outage(self) -> None:
+        self._has_met_outage = True
 
     def look_if_due(self) -> None:
         """Free the tasks of dead processes. Call this before each claim.
@@ -66,20 +75,16 @@ class Takeover:
         if monotonic() < self._looked_at + LOOK_SECONDS:
             return
         self._require_own_leases()
+        self.life_lock.renew()
+        if self._has_met_outage and monotonic() > self._reported_at + MAX_GAP_SECONDS:
+            # Leases have ended meanwhile, and their results wait in the memory of their owners.
+            self._leases.extend_all(timedelta(seconds=SILENCE_SECONDS))
         signs = read_task_process_signs(self._database, self._component_name, SILENCE_SECONDS)
-        if monotonic() - self._contact_at > MAX_GAP_SECONDS:
-            self._resume_after_gap()
-        self._looked_at = monotonic()
-        if any(each.id == self._process_id and each.is_recent for each in signs):
-            self._contact_at = monotonic()
-
-        reporting = {owner_of(each.id) for each in signs if not each.has_stopped}
-        stopped = {owner_of(each.id) for each in signs if each.has_stopped}
-        watched = self._find_owners() if self._watched is None else self._watched
-        may_judge = monotonic() - self._in_contact_since >= SILENCE_SECONDS
-        absent = watched - reporting if may_judge else watched & stopped
-        dead = set(filter(self._is_lock_free, absent))
-        self._watched = (watched | reporting) - self._free_tasks_of(dead)
+        self._note_contact(next((each for each in signs if each.id == self._process_id), None))
+        self._search_if_due()
+        dead = set(filter(self._is_lock_free, self._watch_for_absence(signs)))
+        if dead:
+            self._free_tasks_of(dead)
 
     def _require_own_leases(self) -> None:
         tasks = self._running_keyed_tasks()
@@ -93,28 +98,41 @@ class Takeover:
                 )
                 raise LeaseLost(task.command_id)
 
-    def _resume_after_gap(self) -> None:
-        # Leases end during an outage, while the results wait in the memory of their owners.
-        self._leases.extend_all(timedelta(seconds=SILENCE_SECONDS))
-        self._watched = None
-        self._in_contact_since = monotonic()
+    def _note_contact(self, own_sign: TaskProcessSign | None) -> None:
+        """Begin the wait before judging anew if others may have been unable to report, too."""
+        now = monotonic()
+        was_away = now > self._looked_at + SILENCE_SECONDS
+        if self._has_met_outage or was_away or own_sign is None:
+            self._may_judge_at = now + SILENCE_SECONDS
+        if was_away:  # A process may have come and gone unseen.
+            self._searched_at = -inf
+        if own_sign and own_sign.is_recent:
+            self._reported_at = now
+        self._has_met_outage = False
+        self._looked_at = now
 
-    def _find_owners(self) -> set[Owner]:
-        with_file = map(Owner, list_file_locks(self._database, self._lock_prefix))
-        return {*map(owner_of, self._leases.all_ids()), *with_file}
+    def _search_if_due(self) -> None:
+        if monotonic() >= self._searched_at + SEARCH_SECONDS:
+            self._watched.update(map(owner_of, self._leases.all_ids()))
+            self._watched.update(map(Owner, list_file_locks(self._database, self._lock_prefix)))
+            self._searched_at = monotonic()
+
+    def _watch_for_absence(self, signs: Collection[TaskProcessSign]) -> set[Owner]:
+        """Return the watched processes that have stopped or, if we may judge, are silent."""
+        reporting = {owner_of(each.id) for each in signs if not each.has_stopped}
+        self._watched |= reporting
+        if monotonic() >= self._may_judge_at:
+            return self._watched - reporting
+        return self._watched & {owner_of(each.id) for each in signs if each.has_stopped}
 
     def _is_lock_free(self, owner: Owner) -> bool:
         return not is_lock_held(self._database, self._lock_prefix + owner)
 
-    def _free_tasks_of(self, dead: set[Owner]) -> set[Owner]:
-        """End the leases of dead processes. Return those that have left nothing behind."""
-        if not dead:
-            return set()
+    def _free_tasks_of(self, dead: set[Owner]) -> None:
         lease_ids = {each for each in self._leases.all_ids() if owner_of(each) in dead}
         if lease_ids and (task_count := self._leases.revoke(lease_ids)):
             log.warning("the tasks of an ended process run again", tasks=task_count)
-        # The others need another look, because a row of theirs may have been locked.
-        cleared = dead - set(map(owner_of, lease_ids))
-        for owner in cleared:
+        # One that had leases needs another look, because a row of it may have been locked.
+        for owner in dead - set(map(owner_of, lease_ids)):
             remove_file_lock(self._database, self._lock_prefix + owner)
-        return cleared
+            self._watched.remove(owner)

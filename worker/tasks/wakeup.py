@@ -7,7 +7,7 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.process_locks import LockSession, remove_file_lock
+from persistence.engine.process_locks import LockSession
 from persistence.waiting.store import due_task_notify_channel
 from worker.runtime.logs.logger import log
 
@@ -19,17 +19,13 @@ class Wakeup:
     """Waits for a signal from a thread, or for a notification from PostgreSQL.
 
     Notifications only save time. While their session is lost, the process finds tasks by polling.
-    The same session holds the lock that shows other processes that this one lives.
 
     Args:
         database: A pool for the listening session alone.
         component_name: The name under which the component's rows are stored.
-        lock_name: The name of that lock.
     """
 
-    def __init__(self, database: Database, component_name: str, lock_name: str) -> None:
-        self._lock_name = lock_name
-        self._has_lock = False
+    def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._channel = due_task_notify_channel(component_name)
         self._read_descriptor, self._write_descriptor = os.pipe()
@@ -54,27 +50,19 @@ class Wakeup:
             return self._wait_and_read(seconds)
         except PersistenceError as error:
             log.debug("cannot listen for tasks", error=str(error))
-            if self._has_lock:  # Do not stay without it for long.
-                self._next_check_at = 0.0
-            self._close_session()
+            self.stop_listening()
             return []
 
-    def close(self) -> None:
-        """Give up the session and the lock for good."""
-        self._close_session()
-        with suppress(PersistenceError):  # Another process then removes the file.
-            remove_file_lock(self._database, self._lock_name)
-
-    def _close_session(self) -> None:
+    def stop_listening(self) -> None:
+        """Close the listening session. A later wait opens a new one."""
         session = self._session
         self._session = None
-        self._has_lock = False
         if session is not None:
             with suppress(PersistenceError):  # The session is lost already.
                 session.close()
 
     def _wait_and_read(self, seconds: float) -> list[str]:
-        if monotonic() >= self._next_check_at:
+        if self._database.is_postgresql and monotonic() >= self._next_check_at:
             self._next_check_at = monotonic() + SESSION_CHECK_INTERVAL_SECONDS
             self._check_or_open_session()
             return []  # A notification may have been missed, or have come with a query's answer.
@@ -102,5 +90,3 @@ class Wakeup:
             self._session.listen(self._channel)
         else:
             self._session.keep_alive()
-        if not self._has_lock:
-            self._has_lock = self._session.acquire_for_life(self._lock_name)

@@ -52,12 +52,12 @@ FUNCTION = """
             WHERE id = NEW.id;
             RETURN NULL;
         END IF;
-        -- The lower bound skips the deleted rows that a snapshot keeps. FOR UPDATE skips a task
-        -- that is being cancelled.
+        -- The lower bound skips the deleted rows that a snapshot keeps. If the next task is being
+        -- cancelled, this commit fails: a wait would hold up all keys.
         SELECT id, task_type, task_due_at = due_at AS is_blocked INTO neighbour FROM %2$s
         WHERE component = OLD.component AND task_key = OLD.task_key
             AND task_position > OLD.task_position
-        ORDER BY task_position LIMIT 1 FOR UPDATE;
+        ORDER BY task_position LIMIT 1 FOR UPDATE NOWAIT;
         IF neighbour.is_blocked THEN
             -- The clock of a test may be behind the server's.
             UPDATE %2$s SET task_due_at = least(now(), OLD.task_due_at) WHERE id = neighbour.id;
@@ -78,6 +78,7 @@ POSTGRESQL = (
         );
     END $do$
     """,  # noqa: S608 - it joins only constants
+    "REVOKE EXECUTE ON FUNCTION order_tasks() FROM PUBLIC",
     "DROP TRIGGER IF EXISTS task_joins_key ON retries",
     "DROP TRIGGER IF EXISTS task_leaves_key ON retries",
     f"""

@@ -154,7 +154,7 @@ class Agenda:
     @property
     def blocked(self) -> Part:
         """The tasks that have no time, because they wait for an earlier one of their key."""
-        return self._range(self.whole.time == NEVER_DUE_TIMESTAMP)
+        return self._range(self.whole.time >= NEVER_DUE_TIMESTAMP)
 
     @property
     def is_long(self) -> bool:

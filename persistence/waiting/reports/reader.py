@@ -282,6 +282,11 @@ class WaitingCommands:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
         return set(self._ids_meeting(command_ids, MAY_HAVE_RUN_CONDITION))
 
+    def keyed_tasks_among(self, command_ids: Sequence[UUID]) -> list[UUID]:
+        """Return those of the ids that belong to tasks with an ordering key, in their order."""
+        position = retries.c.task_position
+        return self._ids_meeting(command_ids, position.is_not(None), order=position)
+
     def count_in_state(self, command_ids: Sequence[UUID], state: WaitState) -> int:
         """Count those of the ids whose commands are in this state."""
         has_state = state_at(self.database.now()) == state
@@ -370,11 +375,16 @@ class WaitingCommands:
             if row.is_selected:
                 yield row.id, row.command_id
 
-    def _ids_meeting(self, command_ids: Sequence[UUID], *conditions: Condition) -> list[UUID]:
+    def _ids_meeting(
+        self,
+        command_ids: Sequence[UUID],
+        *conditions: Condition,
+        order: ColumnElement[Any] = retries.c.id,
+    ) -> list[UUID]:
         rows: list[Any] = []
         for start in range(0, len(command_ids), IDS_PER_QUERY):
             part = self._part_of_commands(command_ids[start : start + IDS_PER_QUERY])
-            query = select(retries.c.id, retries.c.command_id)
+            query = select(order, retries.c.command_id)
             rows += self.database.read_by_index(query.where(part.where(*conditions).condition))
         return list(dict.fromkeys(command_id for _, command_id in sorted(rows)))
 

@@ -1,13 +1,14 @@
 """Count a component's tasks by type and state, for the metrics, `doctor` and the console."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
+from persistence.processes.reports import PROCESS_GONE_AFTER_SECONDS, read_task_process_silence
 from persistence.tables import retries
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reports.agendas import Agenda, Part, read_agendas
@@ -27,7 +28,7 @@ class TaskTypeStatus:
         type: The public name, such as `task.Charge`.
         total: The number of tasks in all states: the next four, `paused` and `blocked`.
         due: The number of tasks that wait for a free thread.
-        running: The number of tasks whose lease has not ended.
+        running: The number of tasks whose lease has not ended; 0 if all task processes are gone.
         retrying: The number of tasks that wait for the time of their next attempt.
         scheduled: The number of planned tasks, which only wait for their date.
         overdue: The seconds for which the oldest due task has been due; 0 if none is due.
@@ -87,9 +88,21 @@ def read_task_status(database: Database, component_name: str) -> list[TaskTypeSt
     }
     for agenda in read_agendas(database, component_name, Reason.TASK, database.now()):
         status = _read_status_of_type(agenda, paused_at_by_type.get(agenda.type))
+        if status.running:
+            status = _due_if_abandoned(status, read_task_process_silence(database, component_name))
         if status.total:  # The last task of a type may just have ended.
             status_by_type[agenda.type] = status
     return [status_by_type[task_type] for task_type in sorted(status_by_type)]
+
+
+def _due_if_abandoned(status: TaskTypeStatus, silent_seconds: float) -> TaskTypeStatus:
+    """Count running tasks as due if all task processes are gone: their leases may last a day."""
+    if silent_seconds <= PROCESS_GONE_AFTER_SECONDS:
+        return status
+    if status.paused_at:
+        return replace(status, running=0, paused=status.paused + status.running)
+    overdue = max(status.overdue, silent_seconds)
+    return replace(status, running=0, due=status.due + status.running, overdue=overdue)
 
 
 def _read_status_of_type(agenda: Agenda, paused_at: datetime | None) -> TaskTypeStatus:

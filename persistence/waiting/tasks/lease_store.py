@@ -10,9 +10,11 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
+from persistence.engine.process_locks import is_lock_held
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_TRIED_TASK
+from persistence.waiting.leases import find_abandoned_leases, owner_lock_prefix, owner_of
 from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
 from persistence.waiting.wait_lists import row_id_in_subquery
 
@@ -85,3 +87,14 @@ class LeaseStore:
     def _execute(self, statement: sa.Executable, parameters: dict[str, Any]) -> Sequence[Any]:
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
             return connection.execute(statement, {"own": self._component_name, **parameters}).all()
+
+
+def revoke_leases_of_dead_processes(database: Database, component_name: str) -> None:
+    """End the leases whose process counts as gone and has lost its lock, for an operator."""
+    leases = LeaseStore(database, component_name)
+    abandoned_ids = find_abandoned_leases(database, component_name, leases.all_ids())
+    prefix = owner_lock_prefix(component_name)
+    owners = set(map(owner_of, abandoned_ids))
+    dead = {owner for owner in owners if not is_lock_held(database, prefix + owner)}
+    if dead:
+        leases.revoke([each for each in abandoned_ids if owner_of(each) in dead])

@@ -8,7 +8,12 @@ from subprocess import CalledProcessError
 import pytest
 from sqlalchemy import NullPool, create_engine, make_url, text
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.engine.database import Database
+from tests.extended.adoption.test_another_schema import move_tables
 from tests.support import pages
+from tests.support.errands import LONG_AGO
 from tests.support.health import metric
 from tests.support.jobs import Jobs, in_turn
 from tests.support.postgresql import WORKER
@@ -61,16 +66,20 @@ def test_the_order_is_that_of_the_commits_and_not_of_the_ids(system):
     assert system.query(SELECT_ORDER) == [("committed first", False), ("inserted first", True)]
 
 
-def test_the_turn_passes_a_task_that_is_being_cancelled(system):
-    Jobs(system).plan("a1", "a2", "a3")
-    first, second, _ = (row_id for (row_id,) in system.query("SELECT id FROM retries ORDER BY 1"))
-    with ThreadPoolExecutor() as threads, connect(system) as operator:
-        operator.execute(text(f"DELETE FROM retries WHERE id = {second}"))
-        ending = threads.submit(system.execute, f"DELETE FROM retries WHERE id = {first}")
-        wait_for(lambda: system.count("pg_locks", "NOT granted"), "the trigger to wait")
+def test_a_task_that_is_being_cancelled_delays_only_its_key(system):
+    jobs = Jobs(system)
+    jobs.plan("a1 wait+ok", "a2", "a3")
+    jobs.start()
+    jobs.wait_for("a1 begin")
+    with connect(system) as operator:
+        operator.execute(text("DELETE FROM retries WHERE id = (SELECT min(id) + 1 FROM retries)"))
+        jobs.open_gate("a1")
+        jobs.wait_for("a1 end")
+        jobs.plan("b1", "b2", "_1")
+        wait_for(lambda: system.count("retries") == 3, "the other tasks")
         operator.commit()
-        ending.result()
-    assert system.query(SELECT_ORDER) == [(None, False)]
+    jobs.wait_until_done()
+    assert jobs.journal("a") == in_turn("a1", "a3")
 
 
 def test_the_commands_of_one_batch_keep_their_order(jobs):
@@ -143,6 +152,18 @@ def test_a_command_with_10000_keyed_tasks_fails_no_other(system, key_count):
 # Operators
 
 
+def test_the_order_survives_a_move_of_the_tables(make_system, postgresql_database):
+    system = make_system(postgresql_database, DATABASE_URL=postgresql_database)
+    system.call("migrate")
+    jobs = Jobs(system)
+    jobs.plan("a1", "a2")
+    jobs.consumer.stop()
+    move_tables(system.database_url, "public", "moved")
+    jobs.start(DATABASE_SCHEMA="moved")
+    wait_for(lambda: not system.count("moved.retries"), "the tasks")
+    assert jobs.journal() == in_turn("a1", "a2")
+
+
 def test_a_blocked_task_is_shown_and_can_be_cancelled_but_not_moved(jobs):
     jobs.plan("a1 wait+ok", "A2", "a3")
     jobs.start()
@@ -170,6 +191,46 @@ def test_cancelling_all_skips_the_running_task(jobs):
     jobs.wait_for("a1 begin")
     output = jobs.call("waiting", "cancel", "--all", "--yes")
     assert "Skipped 1 running task.\nCancelled 2 commands." in output
+
+
+def test_cancelling_many_tasks_of_a_key_lets_none_run_and_a_replay_keeps_their_order(jobs):
+    jobs.call("pause", "task.ThreadJob")
+    names = ["a0", *(f"A{number}" for number in range(1, 700))]
+    jobs.plan(*names)
+    process = jobs.start()
+    process.wait_for_log("running tasks")
+    assert "Cancelled 700 commands." in jobs.call("waiting", "cancel", "--all", "--yes")
+    assert jobs.journal() == []
+
+    assert process.stop() == 0
+    with Database(jobs.system.database_url) as database:
+        letters = DeadLetterReader(database, jobs.system.name)
+        ordered = map(letters.find, letters.ids_in_replay_order(DeadLetterSelection()))
+        assert [json.loads(letter.body)["text"] for letter in ordered] == names
+
+
+def test_the_task_of_a_dead_process_counts_as_due_and_can_be_cancelled(jobs):
+    jobs.plan("a1 kill", "a2")
+    jobs.start().wait()
+    jobs.system.execute(f"UPDATE processes SET seen_at = {LONG_AGO} WHERE role = 'tasks'")
+    assert "1 due, 1 blocked" in doctor_findings(jobs)["task-counts"]
+    jobs.call("waiting", "cancel", jobs.waiting()["a1"]["id"], "--yes")
+    assert jobs.waiting()["a2"]["wait_state"] == "due"
+
+
+def test_no_task_can_be_moved_to_the_time_that_stands_for_blocked(system):
+    jobs = Jobs(system)
+    jobs.plan("a1")
+    arguments = "waiting", "move", jobs.waiting()["a1"]["id"], "--to", "9000-01-01T00:00:00Z"
+    assert "before the year 9000" in refusal(jobs, *arguments)
+
+
+def test_migrate_takes_away_the_right_to_add_a_trigger_to_tasks(system):
+    system.execute(f"GRANT TRIGGER ON retries TO {WORKER}")
+    system.migrate()
+    assert system.query(f"SELECT has_table_privilege('{WORKER}', 'retries', 'TRIGGER')") == [
+        (False,)
+    ]
 
 
 def test_a_paused_task_keeps_its_turn_until_it_is_cancelled(jobs):

@@ -4,7 +4,7 @@ import signal
 from time import monotonic
 
 import pytest
-from sqlalchemy import make_url
+from sqlalchemy import NullPool, create_engine, make_url, text
 
 from tests.support.errands import LONG_AGO, log_lines
 from tests.support.jobs import Jobs, in_turn
@@ -75,6 +75,17 @@ def test_the_successor_of_a_killed_process_runs_its_task(jobs):
     jobs.start(**QUICK)
     jobs.wait_until_done()
     assert jobs.journal() == ["a1 begin", *in_turn("a1", "a2")]
+
+
+def test_a_process_that_cannot_report_extends_no_lease(system):
+    jobs = Jobs(system)
+    jobs.plan("_1 kill ok")
+    jobs.start(**QUICK).wait()
+    with create_engine(system.database_url, poolclass=NullPool).begin() as other:
+        other.execute(text("LOCK processes IN SHARE MODE"))
+        start_judge(jobs, **QUICK)
+        system.execute("UPDATE retries SET task_due_at = now() + interval '5 seconds'")
+        jobs.wait_until_done()
 
 
 def test_a_stopped_process_keeps_its_key_until_it_has_ended(jobs):
