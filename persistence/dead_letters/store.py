@@ -77,7 +77,6 @@ class DeadLetter:
     """A message that will not be applied, and why: `kind` for programs, `reason` for people.
 
     `cut_row` is set for an incoming command of which `command` has only the beginning.
-    `died_at` is by default the time at which it is stored.
     """
 
     kind: str
@@ -89,7 +88,6 @@ class DeadLetter:
     traceback: str | None = None
     attempts: list[str] = field(default_factory=list)
     cut_row: CutRow | None = None
-    died_at: datetime | None = None
 
 
 @dataclass(frozen=True)
@@ -240,7 +238,7 @@ class DeadLetterStore(InsertBuffer):
             "body": letter.command.body,
             "body_bytes": len(letter.command.body),
             "properties": letter.command.properties,
-            "died_at": letter.died_at or self._transaction.database.now(),
+            "died_at": self._transaction.database.now(),
         }
         return row | masked_dead_letter_columns(letter)
 

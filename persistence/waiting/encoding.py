@@ -77,7 +77,8 @@ def decode_row(values: Sequence[Any]) -> WaitingCommand:
     line, place, joins, due_at, task_due_at, task_lease, task_began_at = values[7:14]
     wait: WaitKind
     if task_due_at:
-        wait = TaskWait(task_due_at, task_lease, task_began_at, task_due_at == NEVER_DUE_TIMESTAMP)
+        is_blocked = task_due_at == NEVER_DUE_TIMESTAMP
+        wait = TaskWait(task_due_at, task_lease, task_began_at, is_blocked, place or 0)
     elif line:
         wait = InList(line, place or 0, None if due_at == NEVER_DUE_TIMESTAMP else due_at)
     else:
@@ -158,7 +159,8 @@ _GIVE_UP_REASON = "retry-reason"  # in a give-up task: the reason of that dead l
 # The last error of a command that was replayed or deferred. Its row has no error, as it does not
 # count as failing, but the history tells of it.
 _ERROR = "retry-error"
-# In a replayed command: the time of its first attempt, and the id of its first dead letter.
+# In a replayed command: the time of its first attempt, and the id of its first dead letter. A task
+# with an ordering key gets it with that letter: the time at which it was stored, and its row's id.
 _REPLAY_ORDER = "retry-origin"
 
 _OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _QUEUE, _EVENT, _INTERNAL, _ORDERING_KEY)

@@ -56,12 +56,14 @@ class TaskWait(NamedTuple):
         lease_id: The id of the latest claim, until the result of that attempt is recorded.
         began_at: When it was first claimed.
         is_blocked: Whether it waits for an earlier task with its ordering key.
+        place: The time, in microseconds, for which it was stored.
     """
 
     due_at: datetime
     lease_id: UUID | None = None
     began_at: datetime | None = None
     is_blocked: bool = False
+    place: int = 0
 
     def is_running(self, now: datetime) -> bool:
         return self.lease_id is not None and self.due_at > now

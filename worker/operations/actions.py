@@ -31,7 +31,7 @@ from persistence.search.person_search import PersonSearch
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.reports.rescheduling import reschedule
-from persistence.waiting.tasks.lease_store import revoke_leases_of_dead_processes
+from persistence.waiting.tasks.lease_store import find_dead_leases
 from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
@@ -55,7 +55,6 @@ from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import (
     cancel_commands_in_one_transaction,
     cancel_waiting_command,
-    plan_cancellation,
 )
 from worker.processing.decoding import OVERSIZED_BODY_PARSE_LIMIT_FACTOR
 from worker.relay.unsendable import set_publications_aside
@@ -284,20 +283,20 @@ class OperatorActions:
         self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
         not_waiting: list[UUID] = []
         keyed_ids = self.waiting.keyed_tasks_among(ids)
-        if keyed_ids:  # They cannot be cancelled while they count as running.
-            revoke_leases_of_dead_processes(
-                self.component.database, self.component.settings.component_name
-            )
-        plan = plan_cancellation(ids, keyed_ids, self.component.database.now())
-        for batch in self.waiting.batches(list(plan)):
-            times = {command_id: plan[command_id] for command_id in batch}
+        dead_lease_ids = find_dead_leases(*self.scope) if keyed_ids else set()
+        # From the last to the first, because otherwise each transaction would let the next one run.
+        keyed_last = dict.fromkeys(reversed(keyed_ids))
+        other_ids = [command_id for command_id in ids if command_id not in keyed_last]
+        for batch in self.waiting.batches([*other_ids, *keyed_last]):
             cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
             with suppress(ConcurrentWrite, TransactionConflict):
-                cancelled_ids = cancel_commands_in_one_transaction(self.component, times)
+                cancelled_ids = cancel_commands_in_one_transaction(
+                    self.component, batch, dead_lease_ids
+                )
             for command_id in batch:
                 if command_id not in cancelled_ids and not cancel_waiting_command(
-                    self.component, command_id, plan[command_id]
+                    self.component, command_id, dead_lease_ids
                 ):
                     not_waiting.append(command_id)
         return not_waiting

@@ -1,9 +1,8 @@
 """Explain and cancel waiting commands, which are stored to be applied later."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime, timedelta
 from difflib import get_close_matches
 from uuid import UUID
 
@@ -124,21 +123,8 @@ def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
     return "is due or is being applied, and was not changed"
 
 
-def plan_cancellation(
-    command_ids: Sequence[UUID], keyed_task_ids: Sequence[UUID], now: datetime
-) -> dict[UUID, datetime | None]:
-    """Return the order in which to cancel commands, with the time of each one's dead letter.
-
-    Tasks with an ordering key go from the last to the first, because otherwise each transaction
-    would let the next one run. Their times keep the original order for a replay.
-    """
-    times = {each: now + timedelta(microseconds=rank) for rank, each in enumerate(keyed_task_ids)}
-    others = dict.fromkeys(each for each in command_ids if each not in times)
-    return others | dict(reversed(times.items()))
-
-
 def cancel_waiting_command(
-    component: Component, command_id: UUID, died_at: datetime | None = None
+    component: Component, command_id: UUID, dead_lease_ids: Collection[UUID] = ()
 ) -> bool:
     """End a waiting command as failed, with a dead letter. Return False if it is not waiting.
 
@@ -151,7 +137,7 @@ def cancel_waiting_command(
     for _ in range(MAX_CANCEL_ATTEMPTS):
         with suppress(ConcurrentWrite):
             # A consumer's attempt has just failed, or has ended the command.
-            return bool(cancel_commands_in_one_transaction(component, {command_id: died_at}))
+            return bool(cancel_commands_in_one_transaction(component, [command_id], dead_lease_ids))
     raise ConcurrentWrite(
         f"The command {command_id} was not cancelled, because a consumer keeps retrying it."
         " Try again."
@@ -159,16 +145,16 @@ def cancel_waiting_command(
 
 
 def cancel_commands_in_one_transaction(
-    component: Component, died_at_by_id: Mapping[UUID, datetime | None]
+    component: Component, command_ids: Sequence[UUID], dead_lease_ids: Collection[UUID] = ()
 ) -> set[UUID]:
     """Cancel waiting commands in one transaction. Return the ids of those that were cancelled."""
     cancelled_ids = set()
     with component.open_batch() as batch:
         handlers = BuiltinHandlers(batch, component, Recorder(batch, component))
-        batch.inbox.read(list(died_at_by_id))
-        for command_id, died_at in died_at_by_id.items():
+        batch.inbox.read(command_ids)
+        for command_id in command_ids:
             with suppress(DomainError):
-                handlers.cancel(command_id, died_at)
+                handlers.cancel(command_id, dead_lease_ids)
                 cancelled_ids.add(command_id)
         batch.commit()
     return cancelled_ids

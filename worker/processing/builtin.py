@@ -1,8 +1,7 @@
 """The handlers of the commands that every component has: `CancelCommand` and `SendSnapshot`."""
 
+from collections.abc import Collection
 from contextlib import suppress
-from dataclasses import replace
-from datetime import datetime
 from functools import partial
 from uuid import UUID
 
@@ -60,9 +59,18 @@ class BuiltinHandlers:
         self._batch.outbox.add(outcome)
         return outcome
 
-    def cancel(self, command_id: UUID, died_at: datetime | None = None) -> None:
-        """Cancel a waiting command, making it a dead letter. Raises `NotFound` or `NotWaiting`."""
-        self._fail_as_cancelled(self._find_waiting(command_id), died_at)
+    def cancel(self, command_id: UUID, dead_lease_ids: Collection[UUID] = ()) -> None:
+        """Cancel a waiting command, making it a dead letter. Raises `NotFound` or `NotWaiting`.
+
+        A running task with an ordering key is cancelled only if it has one of the dead leases.
+        """
+        target = self._find_waiting(command_id)
+        wait = target.row.wait if target.row else None
+        if isinstance(wait, TaskWait) and target.message.retry_headers.ordering_key:
+            is_running = wait.is_running(self._batch.now())
+            if is_running and wait.lease_id not in dead_lease_ids:
+                raise NotWaiting("The task is running, and the next of its key must wait for it.")
+        self._fail_as_cancelled(target)
 
     def _handle_cancel(self, command: CancelCommand, message: ReceivedMessage) -> OutgoingMessage:
         target = self._find_waiting(command.cancels)
@@ -91,22 +99,18 @@ class BuiltinHandlers:
         item = inspect_message(self._component, message_from_stored_command(command))
         return item._replace(command_id=CommandID(command_id), row=row)
 
-    def _fail_as_cancelled(self, target: DecodedMessage, died_at: datetime | None = None) -> None:
+    def _fail_as_cancelled(self, target: DecodedMessage) -> None:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
-        wait = target.row.wait
-        if isinstance(wait, TaskWait):
-            if wait.is_running(self._batch.now()) and target.message.retry_headers.ordering_key:
-                raise NotWaiting("The task is running, and the next of its key must wait for it.")
-            if self._batch.tasks.may_have_run(target.row.id):
-                reason += f" {UNKNOWN_RESULT_NOTICE}"
+        is_task = isinstance(target.row.wait, TaskWait)
+        if is_task and self._batch.tasks.may_have_run(target.row.id):
+            reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"
         history = target.message.retry_headers.attempt(target.row.attempt or 1).history
         dead_letter = build_dead_letter(
             target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
         )
-        dead_letter = replace(dead_letter, died_at=died_at)
         self._recorder.record_failed(target, dead_letter, "It was cancelled before it was applied.")
 
     def _cancel_permission_denial_reason(

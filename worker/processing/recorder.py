@@ -34,7 +34,7 @@ from persistence.inbox.encoding import NO_DETAILS, Answer, Details, Subject, sub
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.outbox.publications import EncodedPublication
-from persistence.stored_messages import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
@@ -42,6 +42,8 @@ from persistence.waiting.kinds import (
     FromEvent,
     NewWaitingCommand,
     ReplyAddress,
+    TaskWait,
+    time_of_place,
 )
 from schemas.codec import EncodedEvent
 from schemas.errors import Undecodable
@@ -132,7 +134,7 @@ class Recorder:
         or may use.
         """
         stored = self._with_service_key(item, self._with_aggregate_key(item, dead_letter))
-        self._batch.dead_letters.add(stored)
+        self._batch.dead_letters.add(_with_order_of_task(item, stored))
         event = CommandFailed(
             command_id=item.command_id,
             command_type=item.message.type or "",
@@ -492,3 +494,16 @@ def _with_origin_and_failures(details: Details, item: DecodedMessage) -> Details
 @cache
 def _warn_of_reply_to_own_queue(queue: str) -> None:
     log.warning("a sender's reply_to is our own queue; no replies go there", queue=queue)
+
+
+def _with_order_of_task(item: DecodedMessage, dead_letter: DeadLetter) -> DeadLetter:
+    """Let a replay store the tasks of a key in their order, in whichever order they have ended."""
+    headers = item.message.retry_headers
+    row = item.row
+    lacks_order = headers.ordering_key is not None and not headers.replay_order
+    if not (lacks_order and row and isinstance(row.wait, TaskWait)):
+        return dead_letter
+    order = encode_headers(replay_order=f"{time_of_place(row.wait.place).isoformat()} {row.id}")
+    properties = dead_letter.command.properties
+    properties = properties | {"headers": properties["headers"] | order}
+    return replace(dead_letter, command=StoredCommand(dead_letter.command.body, properties))

@@ -7,6 +7,9 @@ from persistence.engine.errors import PersistenceError
 from persistence.engine.process_locks import LockSession, remove_file_lock
 from worker.runtime.outage import OutageTracker
 
+# The collection of garbage must not release a lock while threads of its process still run tasks.
+_unreleased: set[LifeLock] = set()
+
 
 class LifeLock:
     """Holds a lock in a session of its own. While that fails, only the reports show life.
@@ -24,6 +27,7 @@ class LifeLock:
         self._name = name
         self._session: LockSession | None = None
         self._is_held = False
+        _unreleased.add(self)
         self._outage = OutageTracker(
             "the lock of this task process", "is not held", "is held again"
         )
@@ -48,6 +52,7 @@ class LifeLock:
 
     def release(self) -> None:
         """Give up the lock for good."""
+        _unreleased.discard(self)
         self._close_session()
         with suppress(PersistenceError):  # Another process then removes the file.
             remove_file_lock(self._database, self._name)

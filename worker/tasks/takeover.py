@@ -76,11 +76,12 @@ class Takeover:
             return
         self._require_own_leases()
         self.life_lock.renew()
-        if self._has_met_outage and monotonic() > self._reported_at + MAX_GAP_SECONDS:
+        has_gap = monotonic() > self._reported_at + MAX_GAP_SECONDS
+        if has_gap and self._has_met_outage:
             # Leases have ended meanwhile, and their results wait in the memory of their owners.
             self._leases.extend_all(timedelta(seconds=SILENCE_SECONDS))
         signs = read_task_process_signs(self._database, self._component_name, SILENCE_SECONDS)
-        self._note_contact(next((each for each in signs if each.id == self._process_id), None))
+        self._note_contact(signs)
         self._search_if_due()
         dead = set(filter(self._is_lock_free, self._watch_for_absence(signs)))
         if dead:
@@ -98,15 +99,14 @@ class Takeover:
                 )
                 raise LeaseLost(task.command_id)
 
-    def _note_contact(self, own_sign: TaskProcessSign | None) -> None:
+    def _note_contact(self, signs: Collection[TaskProcessSign]) -> None:
         """Begin the wait before judging anew if others may have been unable to report, too."""
         now = monotonic()
-        was_away = now > self._looked_at + SILENCE_SECONDS
-        if self._has_met_outage or was_away or own_sign is None:
+        if self._has_met_outage or now > self._reported_at + MAX_GAP_SECONDS:
             self._may_judge_at = now + SILENCE_SECONDS
-        if was_away:  # A process may have come and gone unseen.
+        if now > self._looked_at + SILENCE_SECONDS:  # A process may have come and gone unseen.
             self._searched_at = -inf
-        if own_sign and own_sign.is_recent:
+        if any(each.id == self._process_id and each.is_recent for each in signs):
             self._reported_at = now
         self._has_met_outage = False
         self._looked_at = now

@@ -89,12 +89,11 @@ class LeaseStore:
             return connection.execute(statement, {"own": self._component_name, **parameters}).all()
 
 
-def revoke_leases_of_dead_processes(database: Database, component_name: str) -> None:
-    """End the leases whose process counts as gone and has lost its lock, for an operator."""
-    leases = LeaseStore(database, component_name)
-    abandoned_ids = find_abandoned_leases(database, component_name, leases.all_ids())
+def find_dead_leases(database: Database, component_name: str) -> set[UUID]:
+    """Return the leases whose process counts as gone and has lost its lock, for an operator."""
+    all_ids = LeaseStore(database, component_name).all_ids()
+    abandoned_ids = find_abandoned_leases(database, component_name, all_ids)
     prefix = owner_lock_prefix(component_name)
     owners = set(map(owner_of, abandoned_ids))
     dead = {owner for owner in owners if not is_lock_held(database, prefix + owner)}
-    if dead:
-        leases.revoke([each for each in abandoned_ids if owner_of(each) in dead])
+    return {each for each in abandoned_ids if owner_of(each) in dead}

@@ -185,12 +185,22 @@ def test_a_blocked_task_is_shown_and_can_be_cancelled_but_not_moved(jobs):
     assert jobs.journal() == in_turn("a1", "a3")
 
 
-def test_cancelling_all_skips_the_running_task(jobs):
-    jobs.plan("a1 wait+ok", "a2", "a3")
+def texts_in_replay_order(system):
+    with Database(system.database_url) as database:
+        letters = DeadLetterReader(database, system.name)
+        ordered = map(letters.find, letters.ids_in_replay_order(DeadLetterSelection()))
+        return [json.loads(letter.body)["text"] for letter in ordered]
+
+
+def test_cancelling_all_skips_the_running_task_which_a_replay_still_takes_first(jobs):
+    jobs.plan("a1 wait+reject", "a2", "a3")
     jobs.start()
     jobs.wait_for("a1 begin")
     output = jobs.call("waiting", "cancel", "--all", "--yes")
     assert "Skipped 1 running task.\nCancelled 2 commands." in output
+    jobs.open_gate("a1")
+    jobs.wait_until_done()
+    assert texts_in_replay_order(jobs.system) == ["a1 wait+reject", "a2", "a3"]
 
 
 def test_cancelling_many_tasks_of_a_key_lets_none_run_and_a_replay_keeps_their_order(jobs):
@@ -202,20 +212,20 @@ def test_cancelling_many_tasks_of_a_key_lets_none_run_and_a_replay_keeps_their_o
     assert "Cancelled 700 commands." in jobs.call("waiting", "cancel", "--all", "--yes")
     assert jobs.journal() == []
 
-    assert process.stop() == 0
-    with Database(jobs.system.database_url) as database:
-        letters = DeadLetterReader(database, jobs.system.name)
-        ordered = map(letters.find, letters.ids_in_replay_order(DeadLetterSelection()))
-        assert [json.loads(letter.body)["text"] for letter in ordered] == names
+    assert texts_in_replay_order(jobs.system) == names
 
 
 def test_the_task_of_a_dead_process_counts_as_due_and_can_be_cancelled(jobs):
-    jobs.plan("a1 kill", "a2")
-    jobs.start().wait()
+    jobs.plan("a1 wait+kill", "a2", "B1 wait+ok")
+    process = jobs.start()
+    jobs.wait_for("B1 begin")
+    jobs.open_gate("a1")
+    process.wait()
     jobs.system.execute(f"UPDATE processes SET seen_at = {LONG_AGO} WHERE role = 'tasks'")
     assert "1 due, 1 blocked" in doctor_findings(jobs)["task-counts"]
     jobs.call("waiting", "cancel", jobs.waiting()["a1"]["id"], "--yes")
-    assert jobs.waiting()["a2"]["wait_state"] == "due"
+    states = {name: each["wait_state"] for name, each in jobs.waiting().items()}
+    assert states == {"a2": "due", "B1": "running"}
 
 
 def test_no_task_can_be_moved_to_the_time_that_stands_for_blocked(system):

@@ -14,6 +14,10 @@ from worker.runtime.watchdog import HUNG_EXIT_CODE
 
 QUICK = {"module": "tests.support.quick_takeover"}
 QUICK_SILENCE_SECONDS = 6
+SELECT_LOCK_HOLDERS = """
+    SELECT pid FROM pg_locks JOIN pg_database ON pg_database.oid = database
+    WHERE locktype = 'advisory' AND datname = current_database()
+"""
 
 
 @pytest.fixture
@@ -75,6 +79,24 @@ def test_the_successor_of_a_killed_process_runs_its_task(jobs):
     jobs.start(**QUICK)
     jobs.wait_until_done()
     assert jobs.journal() == ["a1 begin", *in_turn("a1", "a2")]
+
+
+def test_a_draining_process_takes_its_lock_again(system):
+    def holders():
+        return system.query(SELECT_LOCK_HOLDERS)
+
+    jobs = Jobs(system)
+    jobs.plan("a1 wait+ok")
+    draining = start_with(jobs, "a1", DRAIN_TIMEOUT="60", **QUICK)
+    jobs.consumer.stop()
+    draining.signal(signal.SIGTERM)
+    draining.wait_for_log("draining")
+    wait_for(lambda: len(holders()) == 1, "the consumer's lock to go")
+    ((pid,),) = holders()
+    system.execute(f"SELECT pg_terminate_backend({pid}, 5000)")
+    wait_for(lambda: holders() not in ([], [(pid,)]), "the lock")
+    jobs.open_gate("a1")
+    assert draining.wait() == 0
 
 
 def test_a_process_that_cannot_report_extends_no_lease(system):

@@ -244,7 +244,7 @@ def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
     deviations = find_wrong_privileges(database)
     remedy = f"Run `{cli_program_name()} migrate` as the owner of the tables."
     if deviations.excess:
-        problem = "Too many privileges on the audit log or schema version"
+        problem = "Too many privileges on the audit log, the schema version or the waiting commands"
         yield DATABASE_CHECK_SUBJECT.wrong(
             "audit-privileges-excessive",
             f"{problem}. Role {_describe_grants(deviations.excess, 'has')}.",
