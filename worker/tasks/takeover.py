@@ -129,10 +129,11 @@ class Takeover:
         return not is_lock_held(self._database, self._lock_prefix + owner)
 
     def _free_tasks_of(self, dead: set[Owner]) -> None:
-        lease_ids = {each for each in self._leases.all_ids() if owner_of(each) in dead}
-        if lease_ids and (task_count := self._leases.revoke(lease_ids)):
+        lease_ids = self._leases.all_ids()
+        if dead_ids := {each for each in lease_ids if owner_of(each) in dead}:
+            task_count = self._leases.revoke(dead_ids)
             log.warning("the tasks of an ended process run again", tasks=task_count)
-        # One that had leases needs another look, because a row of it may have been locked.
+            lease_ids = self._leases.all_ids()  # A locked row keeps its lease until the next look.
         for owner in dead - set(map(owner_of, lease_ids)):
             remove_file_lock(self._database, self._lock_prefix + owner)
             self._watched.remove(owner)

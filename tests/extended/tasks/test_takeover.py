@@ -49,8 +49,7 @@ def start_judge(jobs, **settings):
 
 
 def lock_files(system):
-    database = make_url(system.database_url).database
-    return list(system.folder.parent.glob(f"**/{database.rpartition('/')[2]}.*.tasks.*.lock"))
+    return list(system.folder.glob("*.tasks.*.lock"))
 
 
 @pytest.mark.parametrize("options", [QUICK, pytest.param({}, marks=pytest.mark.long)])
@@ -58,6 +57,7 @@ def test_the_tasks_of_a_frozen_process_run_again_only_after_its_death(jobs, opti
     jobs.plan("a1 wait+ok wait+ok", "a2", "_1 wait+ok ok")
     victim = start_with(jobs, "a1", "_1", **options)
     judge = start_judge(jobs, **options)
+    assert lock_files(jobs.system) or jobs.system.database_url.startswith("postgresql")
     victim.signal(signal.SIGSTOP)
     hold(QUICK_SILENCE_SECONDS + 3 if options else 70)
     assert sorted(jobs.journal()) == ["_1 begin", "a1 begin"]
