@@ -288,6 +288,8 @@ class OperatorActions:
         keyed_last = dict.fromkeys(reversed(keyed_ids))
         other_ids = [command_id for command_id in ids if command_id not in keyed_last]
         for batch in self.waiting.batches([*other_ids, *keyed_last]):
+            if dead_lease_ids:  # A process may have come back meanwhile.
+                dead_lease_ids = find_dead_leases(*self.scope)
             cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
             with suppress(ConcurrentWrite, TransactionConflict):

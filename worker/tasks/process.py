@@ -251,12 +251,13 @@ class TaskProcess:
         self._health.tick()
         self._collect(self._pools)
         try:
-            self._takeover.look_if_due()
             self._result_buffer.record_all()
             # Many places of the loop have become free meanwhile, and would idle until their results
             # are recorded. A thread does wait for that, so that a crash repeats one task of it.
             has_more_results = self._collect(self._loop_pools)
             seconds = 0.0 if has_more_results else self._poll_seconds
+            if not self._stop or self._running_keyed_tasks():
+                self._takeover.look_if_due()
             if not self._stop:
                 seconds = min(seconds, self._starter.start_due_tasks(ending_before))
         except errors.PersistenceError as error:  # The results stay in memory.

@@ -42,12 +42,14 @@ FUNCTION = """
             1952543595, hashtext(TG_TABLE_SCHEMA || ' ' || coalesce(NEW.component, OLD.component))
         );
         IF TG_OP = 'INSERT' THEN
-            SELECT id INTO neighbour FROM %2$s
+            SELECT id, place INTO neighbour FROM %2$s
             WHERE component = NEW.component AND task_key = NEW.task_key
                 AND task_position IS NOT NULL
             ORDER BY task_position DESC LIMIT 1;
+            -- Place and id, by which a replay sorts, must agree with the position.
             UPDATE %2$s SET
                 task_position = nextval(%3$L),
+                place = greatest(place, neighbour.place + (neighbour.id > id)::integer),
                 task_due_at = CASE WHEN neighbour.id IS NULL THEN task_due_at ELSE due_at END
             WHERE id = NEW.id;
             RETURN NULL;
@@ -98,7 +100,12 @@ SQLITE = (
             SELECT 1 FROM retries
             WHERE component = NEW.component AND task_key = NEW.task_key
                 AND task_position IS NOT NULL
-        ) THEN due_at ELSE task_due_at END
+        ) THEN due_at ELSE task_due_at END, place = max(place, coalesce((
+            SELECT place FROM retries
+            WHERE component = NEW.component AND task_key = NEW.task_key
+                AND task_position IS NOT NULL
+            ORDER BY task_position DESC LIMIT 1
+        ), 0))
         WHERE id = NEW.id;
     END
     """,  # noqa: S608 - likewise

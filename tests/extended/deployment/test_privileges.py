@@ -98,11 +98,11 @@ def assert_forgets_and_purges(worker: Database) -> None:
 
 def test_every_security_definer_function_has_a_safe_search_path_and_is_not_public(postgresql):
     query = """
-        SELECT proconfig, has_function_privilege('public', oid, 'EXECUTE')
+        SELECT proconfig[1], has_function_privilege('public', oid, 'EXECUTE')
         FROM pg_proc WHERE prosecdef
     """
     functions = [tuple(row) for row in postgresql.read(text(query))]
-    assert functions == [(["search_path=pg_catalog, pg_temp"], False)] * 2
+    assert functions == [("search_path=pg_catalog, pg_temp", False)] * 3
 
 
 @pytest.mark.parametrize("call", [MASK_AN_ENTRY, DELETE_OLD_ENTRIES])

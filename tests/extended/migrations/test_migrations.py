@@ -307,6 +307,7 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_retries_joined",
         "ix_retries_joins_order",
         "ix_retries_line_order",
+        "ix_retries_task_order",
         "ix_retries_tasks",
         "ix_retries_tried",
         "ix_retries_deadlines",

@@ -19,6 +19,7 @@ from persistence.tables import retries
 from persistence.waiting.leases import Lease
 from persistence.waiting.reports.groups import group_of_pending_tasks
 from persistence.waiting.tasks.claims import TaskClaimer
+from persistence.waiting.tasks.lease_store import LeaseStore
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import settings
@@ -191,7 +192,7 @@ def look_for_work(url):
         assert claimer.next_due_times([CHARGE], timedelta(seconds=1), with_suspects=True)
         lease = Lease(uuid4(), database.now() + timedelta(minutes=1))
         assert claimer.claim(CHARGE, 8, lease, with_suspects=True)
-        claimer.release([lease.id])
+        LeaseStore(database, "tests").release([lease.id])
         assert read_last_applied_at(database, "tests")
 
 

@@ -25,6 +25,7 @@ from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
 from persistence.waiting.leases import Lease
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.tasks.claims import TaskClaimer
+from persistence.waiting.tasks.lease_store import LeaseStore
 from tests.support.notes import Notes
 from tests.support.postgresql import connect
 from tests.support.statement_cache import share_compiled
@@ -152,7 +153,7 @@ def run_tasks(database: Database) -> list[UUID]:
         assert batch.waiting.lock_commands(ids) == set()
         assert batch.waiting.delete_by_ids([locked[deleted.command_id].id]) == 1
         batch.commit()
-    claimer.release([lease.id])
+    LeaseStore(database, "tests").release([lease.id])
     return [task.command_id for task in others]
 
 

@@ -22,8 +22,9 @@ from worker.tooling.dev.ports import find_free_port
 
 COPY_TASK = """
     INSERT INTO retries
-        (component, due_at, body, properties, reason, task_type, task_due_at, task_key, error)
-    SELECT component, due_at, body, properties, reason, task_type, now(), task_key, :name
+        (component, due_at, body, properties, reason, place, task_type, task_due_at, task_key,
+        error)
+    SELECT component, due_at, body, properties, reason, place, task_type, now(), task_key, :name
     FROM retries ORDER BY id LIMIT 1
 """
 SELECT_ORDER = """
@@ -64,6 +65,8 @@ def test_the_order_is_that_of_the_commits_and_not_of_the_ids(system):
         system.execute("DELETE FROM retries WHERE error IS NULL")
         early.commit()
     assert system.query(SELECT_ORDER) == [("committed first", False), ("inserted first", True)]
+    in_replay_order = system.query("SELECT error FROM retries ORDER BY place, id")
+    assert in_replay_order == [("committed first",), ("inserted first",)]
 
 
 def test_a_task_that_is_being_cancelled_delays_only_its_key(system):
