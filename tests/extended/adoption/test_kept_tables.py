@@ -97,7 +97,7 @@ def test_a_backup_can_be_restored_over_its_database(url):
 
 def test_a_web_role_gets_no_default_privilege_on_the_view(url):
     alembic(url, "downgrade", "c036")
-    script = alembic(url, "upgrade", "c036:heads", "--sql")
+    script = alembic(url, "upgrade", "c036:c037", "--sql")
     # Roles belong to the whole server, so this one is never committed.
     before = (
         "BEGIN; CREATE ROLE web_anon; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO web_anon;"
