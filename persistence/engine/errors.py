@@ -373,9 +373,9 @@ def code_of_database(error: BaseException) -> str:
     return _database_error_code(error) or ""
 
 
-def constraint_of(error: BaseException) -> str | None:
-    """Return the name of the constraint that an error of PostgreSQL's drivers is about."""
-    return _postgresql_error_field(error, "constraint_name")
+def is_refusal_of_keyed_task(error: BaseException) -> bool:
+    """Tell whether the trigger that orders new tasks has refused the isolation level."""
+    return _postgresql_error_field(error, "constraint_name") == "task_joins_key"
 
 
 def is_ctrl_c(error: BaseException) -> bool:

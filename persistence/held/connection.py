@@ -14,7 +14,6 @@ from persistence.engine.database import Database
 from persistence.engine.errors import CommandLocked, NotReproducible, PersistenceError
 from persistence.held import examination
 from persistence.held.examination import Facts, Terms
-from persistence.tables import TASK_ORDER_TRIGGERS
 
 AUTOCOMMIT_MESSAGE = (
     "The code uses AUTOCOMMIT, but a command is one transaction. Remove that, or move the work to"
@@ -276,7 +275,7 @@ class HeldConnection:
             self.end_later(errors.to_persistence_error(error))
         elif code in _OWN_TRANSACTION_CODES:
             self.end_later(NotReproducible(_NOT_FIRST_MESSAGE))
-        elif errors.constraint_of(error) in TASK_ORDER_TRIGGERS:
+        elif errors.is_refusal_of_keyed_task(error):
             self.end_later(NotReproducible(_KEYED_TASK_MESSAGE))
 
     def _classify(self, error: Exception) -> type[PersistenceError]:
