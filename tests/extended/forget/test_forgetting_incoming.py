@@ -1,6 +1,7 @@
 """`forget` cancels the incoming commands of one person, and those of nobody else."""
 
 import json
+import signal
 from datetime import UTC, datetime, timedelta
 from uuid import uuid4
 
@@ -10,7 +11,7 @@ from sqlalchemy import NullPool, create_engine, text
 from tests.support.foreign import SentCommand, create, update
 from tests.support.incoming import insert, insert_rows, row_of
 from tests.support.system import System
-from tests.support.waiting import wait_for
+from tests.support.waiting import hold, wait_for
 
 NAME = "Max Müller"
 TOMORROW = {"deliver-at": (datetime.now(UTC) + timedelta(days=1)).isoformat()}
@@ -140,6 +141,15 @@ def test_a_row_that_a_consumer_takes_meanwhile_is_erased_where_it_went(system: S
             "pg_stat_activity", "datname = current_database() AND wait_event_type = 'Lock'"
         )
 
+    def freeze_consumer_in_its_wait() -> bool:
+        """Otherwise it would soon give up that wait, and leave the row to `forget`."""
+        consumer.signal(signal.SIGSTOP)
+        hold(0.1)  # A cancellation may be under way.
+        if sessions_waiting_for_locks() == 1:
+            return True
+        consumer.signal(signal.SIGCONT)
+        return False
+
     insert(system, [update(str(uuid4()), NAME, headers=TOMORROW)])
     system.start("relay")
     with create_engine(system.database_url, poolclass=NullPool).connect() as connection:
@@ -147,10 +157,12 @@ def test_a_row_that_a_consumer_takes_meanwhile_is_erased_where_it_went(system: S
         connection.execute(text(WAIT_BEFORE_STORING))
         connection.commit()
         connection.execute(text("SELECT pg_advisory_xact_lock(7)"))
-        system.start("consume")
-        wait_for(lambda: sessions_waiting_for_locks() == 1, "the consumer")
+        consumer = system.start("consume")
+        wait_for(lambda: sessions_waiting_for_locks() and freeze_consumer_in_its_wait(), "a wait")
         forget = system.start("forget", NAME, "--yes")
         wait_for(lambda: sessions_waiting_for_locks() == 2, "forget to wait for the row")
+    wait_for(lambda: sessions_waiting_for_locks() == 1, "the consumer's statement to go on")
+    consumer.signal(signal.SIGCONT)
     assert forget.wait() == 0, forget.log()
     assert system.query("SELECT status FROM inbox") == [("failed",)]
     assert system.count("retries") == system.count("dead_letters") == 0
