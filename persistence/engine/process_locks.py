@@ -88,7 +88,7 @@ def is_lock_held(database: Database, name: str) -> bool:
 
 
 def list_file_locks(database: Database, prefix: str) -> list[str]:
-    """Return what follows the prefix in the names of the locks that have a file, on SQLite."""
+    """List SQLite's lock files by their names after the prefix. PostgreSQL has no such files."""
     if database.is_postgresql:
         return []
     with translate_driver_errors(), database.autocommit_connection() as connection:
@@ -98,7 +98,7 @@ def list_file_locks(database: Database, prefix: str) -> list[str]:
 
 
 def remove_file_lock(database: Database, name: str) -> None:
-    """Remove the file of a lock that nobody will take again, on SQLite."""
+    """Remove SQLite's file of a lock. No process may take that lock again."""
     if not database.is_postgresql:
         with translate_driver_errors(), database.autocommit_connection() as connection:
             _path_of_lock(connection, name).unlink(missing_ok=True)

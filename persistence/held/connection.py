@@ -42,7 +42,7 @@ _STORAGE_CODES = ("53100", "SQLITE_FULL", "SQLITE_IOERR", "SQLITE_READONLY", "SQ
 _READ_ONLY_CODE = "25006"
 _OWN_TRANSACTION_CODES = ("25001", "2D000")
 
-# As one text, since some releases of psycopg overlook a rollback whose text they have cached.
+# One text for all three statements: psycopg 3.3.6 overlooks a single, cached ROLLBACK TO.
 _EMPTY_ROLLBACK = "SAVEPOINT examination; ROLLBACK TO examination; RELEASE examination"
 # A frozen or killed process must not keep the application's rows. No result depends on these.
 _END_WITH_PROCESS = """

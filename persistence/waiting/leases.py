@@ -33,7 +33,7 @@ def owner_of(process_or_lease_id: UUID) -> Owner:
 
 
 def owner_lock_prefix(component_name: str) -> str:
-    """Return what precedes the owner in the name of the lock that it holds while it lives."""
+    """Return the prefix of the life locks. The owner completes the name of each lock."""
     return f"{component_name}.tasks."
 
 

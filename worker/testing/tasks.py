@@ -70,7 +70,7 @@ def require_due_task(task: Task, waiting: Sequence[WaitingFollowUp], now: dateti
         if not isinstance(stored, Task) or stored.command_id != task.command_id:
             continue
         if isinstance(follow_up, BlockedTask):
-            raise ValueError(  # noqa: TRY004 - not a TypeError
+            raise ValueError(  # noqa: TRY004 - the task's state is wrong, not its type
                 f"{subject} waits for an earlier task with its ordering key. End that one first."
             )
         if follow_up.due_at > now:

@@ -108,7 +108,7 @@ SQLITE = (
         ), 0))
         WHERE id = NEW.id;
     END
-    """,  # noqa: S608 - likewise
+    """,  # noqa: S608 - it joins only constants
     f"""
     CREATE TRIGGER task_leaves_key AFTER DELETE ON retries WHEN {WAS_FIRST} BEGIN
         UPDATE retries
@@ -120,7 +120,7 @@ SQLITE = (
             ORDER BY task_position LIMIT 1
         );
     END
-    """,  # noqa: S608 - likewise
+    """,  # noqa: S608 - it joins only constants
 )
 
 

@@ -90,7 +90,7 @@ class LeaseStore:
 
 
 def find_dead_leases(database: Database, component_name: str) -> set[UUID]:
-    """Return the leases whose process counts as gone and has lost its lock, for an operator."""
+    """Return the leases of processes that count as gone, and hold no life lock."""
     all_ids = LeaseStore(database, component_name).all_ids()
     abandoned_ids = find_abandoned_leases(database, component_name, all_ids)
     prefix = owner_lock_prefix(component_name)

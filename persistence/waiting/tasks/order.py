@@ -38,7 +38,7 @@ def read_first_tasks(database: Database, row_ids: Collection[int]) -> dict[UUID,
 
 
 def find_missing_triggers(database: Database) -> list[str]:
-    """Return the names of the triggers that somebody has dropped or disabled."""
+    """Return the names of the dropped or disabled triggers."""
     query = _SELECT_POSTGRESQL_TRIGGERS if database.is_postgresql else _SELECT_SQLITE_TRIGGERS
     table = qualify(retries.name, database.engine.dialect)
     found = {name for (name,) in database.read(query, {"table": table})}
