@@ -1,7 +1,7 @@
 """Group dead letters by their cause, and store the note, owner and hold of each group."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from itertools import groupby
@@ -18,6 +18,7 @@ from persistence.dead_letters.selection import (
     SelectedDeadLetters,
 )
 from persistence.engine.database import Database
+from persistence.engine.errors import ConcurrentWrite
 from persistence.search.personal_data import RedactableData
 from persistence.tables import dead_letter_groups, dead_letters
 from persistence.waiting.encoding import holds_foreign_event
@@ -181,22 +182,30 @@ class DeadLetterGroups:
         groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(query))
         return [group for group in groups if group]
 
-    def annotate(self, fingerprint: str, **remarks: str | bool | int | datetime | None) -> None:
+    def annotate(
+        self,
+        fingerprint: str,
+        expected: Mapping[str, str | None] | None = None,
+        **remarks: str | bool | int | datetime | None,
+    ) -> None:
         """Set the note, owner or hold of a dead letter group. They outlive its dead letters.
 
         Args:
             fingerprint: The id of the group.
+            expected: The `note` or the `owner` that the group must still have.
             **remarks: New values for any of `note`, `owner`, `on_hold`, `held_until` and
                 `held_count`. The others keep their values.
+
+        Raises:
+            ConcurrentWrite: The group has another text than expected. Nothing was changed.
         """
-        update = dead_letter_groups.update().where(
-            _dead_letter_group_columns.component == self._component_name,
-            _dead_letter_group_columns.fingerprint == fingerprint,
-        )
-        updated_rows = self._database.write(update.values(remarks))
-        if not updated_rows:
-            row = {"component": self._component_name, "fingerprint": fingerprint, **remarks}
-            self._database.write(dead_letter_groups.insert().values(row))
+        key = {"component": self._component_name, "fingerprint": fingerprint}
+        update = dead_letter_groups.update().filter_by(**key, **(expected or {}))
+        if self._database.write(update.values(remarks)):
+            return
+        if expected and self._database.read(dead_letter_groups.select().filter_by(**key)):
+            raise ConcurrentWrite("Somebody else has just changed this cause. Nothing was saved.")
+        self._database.write(dead_letter_groups.insert().values(**key, **remarks))
 
     def _hourly_counts(self, *conditions: sa.ColumnElement[bool]) -> dict[str, list[int]]:
         """Count the new dead letters of each group in each recent hour, the latest hour last."""

@@ -134,7 +134,7 @@ class AuditLogReader:
         database: The component's database.
         component: The component's name.
         by: Only entries with this actor or this operating system's user.
-        action: Only entries whose action begins with this text.
+        action: Only entries whose action has this text at the beginning of a word.
         since: Only entries from this time on.
     """
 
@@ -151,7 +151,8 @@ class AuditLogReader:
         if by:
             query = query.where(sa.or_(audit.c.actor == by, audit.c.os_user == by))
         if action:
-            query = query.where(audit.c.action.startswith(action, autoescape=True))
+            words = sa.literal(" ") + audit.c.action
+            query = query.where(words.contains(f" {action}", autoescape=True))
         if since:
             query = query.where(audit.c.at >= since)
         self._database = database

@@ -31,6 +31,7 @@ from worker.operations.command_view import CommandView
 from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
 from worker.operations.unclear_ids import require_commands_of_one_kind
+from worker.operations.waiting_changes import Change, describe_obstacles, paused_tasks_notice
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun, format_estimate
 from worker.settings import Settings
@@ -258,17 +259,20 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
     """Make the selected waiting commands due at a time, after a delay, or else now."""
     selection = _WaitingCommandSelection(**options)
     with open_operator_actions() as actions:
+        if to is not None:
+            actions.resolve_due_time(to)  # Refuse it before the question.
         ids = selection.find_ids(actions)
         _check_planned_commands(actions, selection, ids)
         if len(ids) > 1:
             commands = format_count_with_noun(len(ids), "command")
             require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
-        unchanged_ids = actions.reschedule(ids, to, **selection.filters)
-        _report_running_tasks(actions, selection, unchanged_ids)
-        _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
+        change = actions.reschedule(ids, to, **selection.filters)
+        _report_obstacles(selection, change)
+        if paused_count := actions.waiting.count_paused_tasks(change.changed_ids):
+            click.echo(paused_tasks_notice(paused_count))
         verb = "Due now:" if to is None else "Moved"
-        click.echo(f"{verb} {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
-        _require_named_commands_changed(actions, selection, unchanged_ids)
+        click.echo(f"{verb} {format_count_with_noun(len(change.changed_ids), 'command')}.")
+        _require_named_commands_changed(actions, selection, change.unchanged_ids)
 
 
 def _check_planned_commands(
@@ -288,18 +292,10 @@ def _check_planned_commands(
     click.echo(notice)
 
 
-def _report_running_tasks(
-    actions: OperatorActions, selection: _WaitingCommandSelection, unchanged_ids: Sequence[UUID]
-) -> None:
-    count = actions.waiting.count_in_state(unchanged_ids, WaitState.RUNNING)
-    if count and not selection.ids:
-        click.echo(f"Skipped {format_count_with_noun(count, 'running task')}.")
-
-
-def _report_paused_tasks(count: int) -> None:
-    if count:
-        counted = format_count_with_noun(count, "task")
-        click.echo(f"This includes {counted} of a paused type, which `resume` must release first.")
+def _report_obstacles(selection: _WaitingCommandSelection, change: Change) -> None:
+    if not selection.ids:  # Commands that were named get an error each.
+        for sentence in describe_obstacles(change.obstacles):
+            click.echo(sentence)
 
 
 def cancel_commands(**options: Any) -> None:
@@ -315,16 +311,16 @@ def cancel_commands(**options: Any) -> None:
         if ids:  # ask even for one command, because a cancelled command does not wait again
             require_confirmation(f"Cancel {format_count_with_noun(len(ids), 'command')}?")
         with printing.console.status("Cancelling"):
-            unchanged_ids = actions.cancel(ids, **selection.filters)
-        _report_running_tasks(actions, selection, unchanged_ids)
+            change = actions.cancel(ids, **selection.filters)
+        _report_obstacles(selection, change)
         # A process may have claimed further tasks while the user read the question.
         final_count = tasks.count_cancelled_tasks_that_may_have_run(
             actions.letters, set(ids), last_letter_id
         )
         if final_count > announced_count:
             click.echo(tasks.cancelled_tasks_notice(final_count))
-        click.echo(f"Cancelled {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
-        _require_named_commands_changed(actions, selection, unchanged_ids)
+        click.echo(f"Cancelled {format_count_with_noun(len(change.changed_ids), 'command')}.")
+        _require_named_commands_changed(actions, selection, change.unchanged_ids)
 
 
 def _require_named_commands_changed(

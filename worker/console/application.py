@@ -3,6 +3,7 @@
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from functools import partial
+from http import HTTPStatus
 
 from starlette.applications import Starlette
 from starlette.concurrency import run_in_threadpool
@@ -84,9 +85,14 @@ async def _authorize_and_call_route_handler(
     if not route.roles:
         # Login and logout change the sessions, which only the event loop may do.
         return route.handler(request)
+    handler = partial(route.handler, request)
     if is_search or route.is_slow:
-        return await run_slow_handler(request.app_state, partial(route.handler, request))
-    return await run_in_threadpool(route.handler, request)
+        respond = partial(run_slow_handler, request.app_state, handler)
+    else:
+        respond = partial(run_in_threadpool, handler)
+    if request.submission_id is None:
+        return await respond()
+    return await request.app_state.submissions.answer_once(request.submission_id, respond)
 
 
 async def run_slow_handler(state: ConsoleState, handler: Callable[[], Response]) -> Response:
@@ -111,6 +117,7 @@ def _error_response_for_exception(starlette_request: Request, exception: Excepti
     data: dict[str, object] = {"error": str(error)}
     if request.wants_html:
         data["fields"] = list(error.field_errors)
+        data["is_missing"] = error.status == HTTPStatus.NOT_FOUND
         is_slow_query = isinstance(exception, StatementTimeout)
         data["is_away"] = isinstance(exception, DatabaseUnavailable) and not is_slow_query
         return request.render("error.html", data, error.status)

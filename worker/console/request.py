@@ -3,12 +3,15 @@
 import re
 from collections.abc import Callable, Sequence
 from functools import cached_property
+from hashlib import sha256
 from typing import Any, TypeVar
 from urllib.parse import parse_qsl
+from uuid import UUID
 
 import click
 from jinja2.filters import make_attrgetter
 from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import URL
 from starlette.requests import Request, empty_receive
 from starlette.responses import RedirectResponse, Response
 from starlette.types import Receive, Scope
@@ -18,6 +21,7 @@ from schemas.json_body import parse_json_body
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.redaction import Redactor
 from worker.console.state import ConsoleState
+from worker.console.submissions import FORM_ID_FIELD, REPORT_FIELD
 from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
 from worker.console.tokens import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES, ConsoleAccessToken
 from worker.operations.actions import OperatorActions, audit_if_database_reachable
@@ -126,6 +130,17 @@ class ConsoleRequest(Request):
         )
         self.fields = await run_in_threadpool(parse_fields, bytes(body), max_fields)
 
+    @cached_property
+    def submission_id(self) -> UUID | None:
+        """An id that is the same whenever this user posts this form with these values.
+
+        A request without the field `form_id` has none.
+        """
+        if self.method != "POST" or not self.field(FORM_ID_FIELD):
+            return None
+        submission = json_text([self.actor_name, self.url.path, self.fields])
+        return UUID(bytes=sha256(submission.encode()).digest()[:16], version=4)
+
     def require_storable_fields(self) -> None:
         """Raise `RequestError` if a field contains NUL or a surrogate, which databases reject."""
         if any(re.search("[\0\ud800-\udfff]", value) for _, value in self.fields):
@@ -134,6 +149,13 @@ class ConsoleRequest(Request):
     def field(self, name: str) -> str | None:
         """Return the first non-empty value of a form or query field of the request, or None."""
         return next(iter(self._non_empty_field_values(name)), None)
+
+    def require_field(self, name: str, advice: str) -> str:
+        """Return the value of a field, or raise `RequestError` with this advice if it is empty."""
+        value = self.field(name)
+        if value is None:
+            raise invalid_field_error(name, advice)
+        return value
 
     def _non_empty_field_values(self, name: str) -> list[str]:
         return [value for field_name, value in self.fields if field_name == name and value]
@@ -291,11 +313,26 @@ class ConsoleRequest(Request):
             status = 422
         return Response(html, status, media_type="text/html")
 
-    def redirect_or_json(self, location: str, **result: Any) -> Response:
-        """Respond to a POST with its result as JSON, or with a redirect for a browser."""
+    def redirect_or_json(self, location: str, report: str = "", /, **result: Any) -> Response:
+        """Respond to a POST with its result as JSON, or with a redirect for a browser.
+
+        Args:
+            location: The page that a browser shows next.
+            report: What the action has done, in words. That page shows it at its top.
+            **result: The JSON object.
+        """
         if self.wants_json:
             return Response(json_text(result, indent=2), media_type=JSON_MEDIA_TYPE)
+        if report:
+            report_id = self.app_state.submissions.keep_report(self.actor_name, report)
+            location = str(URL(location).include_query_params(**{REPORT_FIELD: report_id}))
         return RedirectResponse(location, 303)
+
+    @property
+    def action_report(self) -> str | None:
+        """What the action that has led to this page has done, if there was one."""
+        report_id = self.query_params.get(REPORT_FIELD)
+        return report_id and self.app_state.submissions.find_report(self.actor_name, report_id)
 
 
 def parse_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:

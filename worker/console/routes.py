@@ -20,6 +20,7 @@ from worker.console.pages import (
     status,
     tasks,
     waiting,
+    waiting_actions,
 )
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import (
@@ -125,12 +126,15 @@ CONSOLE_HTTP_ROUTES = (
         operations.start_sending_state_snapshot,
     ),
     ConsoleRoute("GET", "/waiting", (ROLE_READ,), waiting.list_waiting_commands),
-    ConsoleRoute("POST", "/waiting/now", (ROLE_REPLAY,), waiting.make_commands_due_now),
-    ConsoleRoute("POST", "/waiting/move", (ROLE_REPLAY,), waiting.reschedule_commands),
-    ConsoleRoute("POST", "/waiting/cancel", (ROLE_PURGE,), waiting.cancel_commands),
+    ConsoleRoute(
+        "GET", "/waiting/chosen", (ROLE_READ, ROLE_PURGE), waiting_actions.show_cancel_preview
+    ),
+    ConsoleRoute("POST", "/waiting/now", (ROLE_REPLAY,), waiting_actions.make_commands_due_now),
+    ConsoleRoute("POST", "/waiting/move", (ROLE_REPLAY,), waiting_actions.reschedule_commands),
+    ConsoleRoute("POST", "/waiting/cancel", (ROLE_PURGE,), waiting_actions.cancel_commands),
     ConsoleRoute("POST", "/tasks/pause", (ROLE_REPLAY,), tasks.pause_task_type),
     ConsoleRoute("POST", "/tasks/resume", (ROLE_REPLAY,), tasks.resume_task_type),
-    ConsoleRoute("POST", "/tasks/retry", (ROLE_REPLAY,), tasks.retry_failed_tasks),
+    ConsoleRoute("POST", "/tasks/retry", (ROLE_REPLAY,), waiting_actions.retry_failed_tasks),
     ConsoleRoute("GET", "/events", (ROLE_READ,), events.show_live_events, ("correlation",)),
     ConsoleRoute("GET", "/events/stream", (ROLE_READ,), events.stream_events, ("correlation",)),
     ConsoleRoute(

@@ -18,6 +18,7 @@ from worker.console import live_events
 from worker.console.authentication import Authenticator
 from worker.console.sampling import MetricsSampler
 from worker.console.settings import ConsoleSettings
+from worker.console.submissions import Submissions
 from worker.definition.aggregate import Aggregate
 from worker.runtime.release import release
 from worker.runtime.showing import json_text
@@ -78,6 +79,7 @@ class ConsoleState:
         self.sampler = MetricsSampler(settings, self.component)
         self.event_feed = live_events.LiveEventFeed(settings, self.component.codec.event_types())
         self.recent_views = RecentViews()
+        self.submissions = Submissions()
 
     @cached_property
     def catalogue(self) -> dict[str, Any]:

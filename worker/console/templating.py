@@ -10,6 +10,7 @@ from uuid import UUID
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
+from worker.console.submissions import new_form_id
 from worker.console.tracebacks import split_traceback
 from worker.operations.command_view import aggregate_page_url, describe_outcome
 from worker.operations.doctor.findings import FINDING_OK, redundant_codes
@@ -91,6 +92,7 @@ def format_time_until(time: datetime) -> str:
 
 JINJA_ENVIRONMENT = create_template_environment("worker.console")
 JINJA_ENVIRONMENT.tests["datetime"] = lambda value: isinstance(value, datetime)
+JINJA_ENVIRONMENT.globals["new_form_id"] = new_form_id
 JINJA_ENVIRONMENT.globals["program"] = cli_program_name
 JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
 # The names are spelled out, so that renaming a function cannot break a template.

@@ -1,7 +1,7 @@
 """The actions of an operator. Each is validated, recorded in the audit log, and then run."""
 
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -13,6 +13,7 @@ from uuid import UUID, uuid4
 
 import click
 
+from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.importer import import_dead_letters
 from persistence.dead_letters.purge import purge_in_batches
@@ -30,7 +31,7 @@ from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.search.person_search import PersonSearch
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.reports.reader import WaitingCommands
-from persistence.waiting.reports.rescheduling import reschedule
+from persistence.waiting.reports.rescheduling import find_movable, reschedule
 from persistence.waiting.tasks.lease_store import find_dead_leases
 from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
@@ -56,12 +57,13 @@ from worker.operations.waiting import (
     cancel_commands_in_one_transaction,
     cancel_waiting_command,
 )
+from worker.operations.waiting_changes import Change, assess_change
 from worker.processing.decoding import OVERSIZED_BODY_PARSE_LIMIT_FACTOR
 from worker.relay.unsendable import set_publications_aside
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logs.logger import log
 from worker.runtime.showing import json_text
-from worker.runtime.units import resolve_past_time
+from worker.runtime.units import format_utc_time, resolve_past_time
 from worker.settings import Settings
 
 MAX_OPERATOR_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group
@@ -97,17 +99,21 @@ class OperatorActions:
 
     # Dead letters
 
-    def annotate_group(self, group_id: str, changes: dict[str, Any]) -> None:
+    def annotate_group(
+        self, group_id: str, changes: dict[str, Any], expected: dict[str, str | None] | None = None
+    ) -> None:
         """Change the note, the owner or the hold of a group of dead letters.
 
         Args:
             group_id: The id of the group.
             changes: Any of `note` and `owner` (an empty text removes them), `on_hold`, and
                 `held_until` (a time or a duration; without it, the hold must be released by hand).
+            expected: The note or the owner that the changes are meant to replace.
 
         Raises:
             ItemNotFound: The group has no dead letters.
             InvalidInput: The changes are empty or invalid.
+            ConcurrentWrite: The group no longer has the expected texts.
         """
         group = self.groups.find(group_id)
         if not group:
@@ -130,7 +136,7 @@ class OperatorActions:
         if "on_hold" in hold:
             hold = {"held_until": None, "held_count": group.count} | hold
         stored_texts = {name: text or None for name, text in texts.items()}
-        self.groups.annotate(group_id, **stored_texts, **hold)
+        self.groups.annotate(group_id, expected, **stored_texts, **hold)
 
     def replay_letter(self, letter_id: int) -> SingleReplayResult:
         """Replay one dead letter, without waiting for its outcome.
@@ -138,7 +144,8 @@ class OperatorActions:
         Raises:
             NotReplayable: The dead letter cannot be sent, and is kept.
         """
-        self.record("dead replay", ids=[letter_id], letters=1)
+        command_ids = self._first_command_ids(DeadLetterSelection(ids=(letter_id,)))
+        self.record("dead replay", ids=[letter_id], letters=1, command_ids=command_ids)
         return replay_single_letter(self.component, letter_id, self.actor)
 
     def replay_corrected(self, letter: DeadLetterView, body: bytes) -> SingleReplayResult:
@@ -147,23 +154,28 @@ class OperatorActions:
         with_corrected_body(self.component, letter, body)
         # The audit log gets the names of the fields, but never their values.
         changed_fields = _changed_field_names(letter.body, body)
-        self.record("dead replay", ids=[letter.id], letters=1, corrected=changed_fields)
+        self.record(
+            "dead replay",
+            ids=[letter.id],
+            letters=1,
+            command_ids=[letter.command_id] if letter.command_id else None,
+            corrected=changed_fields,
+        )
         return replay_single_letter(self.component, letter.id, self.actor, body)
 
     def select_for_replay(
-        self, selection: DeadLetterSelection, up_to: int | None = None
+        self, selection: DeadLetterSelection
     ) -> tuple[DeadLetterSelection, list[int]]:
         """Determine which dead letters a replay of the selection would send.
 
         Groups on hold and cancelled commands are left out, unless the selection names them.
 
         Returns:
-            The selection, limited to the dead letters that exist now (or to `up_to`), and the ids
-            in the order of sending.
+            The selection, limited to its `up_to` or to the dead letters that exist now, and the
+            ids in the order of sending.
         """
-        if up_to is None:
-            up_to = self.letters.last_id()
-        selection = replace(selection, up_to=up_to)
+        if selection.up_to is None:
+            selection = replace(selection, up_to=self.letters.last_id())
         is_explicit = bool(selection.ids or selection.group or selection.command)
         ids = self.letters.ids_in_replay_order(replace(selection, but_held=not is_explicit))
         return selection, ids
@@ -196,7 +208,12 @@ class OperatorActions:
 
     def purge(self, selection: DeadLetterSelection) -> Iterator[int]:
         """Delete dead letters, even those on hold. Yield the number deleted by each transaction."""
-        self.record("dead purge", **selection.described(), letters=self.letters.count(selection))
+        self.record(
+            "dead purge",
+            **selection.described(),
+            letters=self.letters.count(selection),
+            command_ids=self._first_command_ids(selection),
+        )
         yield from purge_in_batches(*self.scope, selection)
 
     def export(self, selection: DeadLetterSelection) -> Iterator[str]:
@@ -209,6 +226,11 @@ class OperatorActions:
         """Import exported dead letters. Return how many were stored, and how many were given."""
         self.record("dead import", file=file_name)
         return import_dead_letters(*self.scope, letters)
+
+    def _first_command_ids(self, selection: DeadLetterSelection) -> list[UUID] | None:
+        """Name some of the commands for the audit log, which outlives their dead letters."""
+        letters = self.letters.oldest(selection, MAX_IDS_IN_AUDIT_ENTRY)
+        return [letter.command_id for letter in letters if letter.command_id] or None
 
     # Snapshots
 
@@ -259,29 +281,78 @@ class OperatorActions:
 
     # Waiting commands
 
+    def resolve_due_time(self, to: datetime | timedelta) -> datetime:
+        """Return the time for a move. Raise `InvalidInput` if it has passed, or is too far away."""
+        now = self.component.database.now()
+        due_at = now + to if isinstance(to, timedelta) else to
+        if due_at < now:
+            raise InvalidInput(
+                f"{format_utc_time(due_at)} UTC has passed, so nothing was moved. To run a command"
+                f' at once, use "Send it now", or `{cli_program_name()} waiting now`.'
+            )
+        if due_at >= NEVER_DUE_TIMESTAMP - timedelta(days=1):
+            raise InvalidInput(f"Choose a time well before the year {NEVER_DUE_TIMESTAMP:%Y}.")
+        return due_at
+
     def reschedule(
         self, ids: Sequence[UUID], to: datetime | timedelta | None = None, **filters: object
-    ) -> list[UUID]:
-        """Make waiting commands due now, at a time, or after a delay. Return the unchanged ids.
+    ) -> Change:
+        """Make waiting commands due now, at a future time, or after a delay.
 
         The `filters` by which the ids were selected are only recorded in the audit log.
         """
-        if isinstance(to, timedelta):
-            to = self.component.database.now() + to
-        if to and to >= NEVER_DUE_TIMESTAMP - timedelta(days=1):
-            raise InvalidInput(f"Choose a time well before the year {NEVER_DUE_TIMESTAMP:%Y}.")
-        action = "waiting move" if to else "waiting now"
-        self.record(action, to=to, **filters, ids=ids, commands=len(ids))
-        moved_ids = reschedule(*self.scope, ids, to)
-        return [command_id for command_id in ids if command_id not in moved_ids]
+        due_at = None if to is None else self.resolve_due_time(to)
+        plan = assess_change(self.waiting, ids, find_movable(*self.scope, ids, due_at))
+        action = "waiting now" if due_at is None else "waiting move"
+        paused_count = self.waiting.count_paused_tasks(plan.changed_ids)
+        parameters = {"to": due_at, **filters, "paused": paused_count or None}
+        return self._carry_out(
+            plan, partial(reschedule, *self.scope, to=due_at), action, parameters
+        )
 
-    def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:
-        """Cancel waiting commands, marking them as failed. Return the ids that were not waiting.
+    def plan_cancel(self, ids: Sequence[UUID]) -> Change:
+        """Tell which of these commands `cancel` would change at this moment."""
+        has_keys = bool(self.waiting.keyed_tasks_among(ids))
+        dead_lease_ids = find_dead_leases(*self.scope) if has_keys else set()
+        return assess_change(self.waiting, ids, self.waiting.cancellable_among(ids, dead_lease_ids))
+
+    def cancel(self, ids: Sequence[UUID], **filters: object) -> Change:
+        """Cancel waiting commands, marking them as failed.
 
         The `filters` by which the ids were selected are only recorded in the audit log.
         """
-        self.record("waiting cancel", **filters, ids=ids, commands=len(ids))
-        not_waiting: list[UUID] = []
+        return self._carry_out(self.plan_cancel(ids), self._cancel_all, "waiting cancel", filters)
+
+    def _carry_out(
+        self,
+        plan: Change,
+        change: Callable[[Sequence[UUID]], Collection[UUID]],
+        action: str,
+        parameters: dict[str, Any],
+    ) -> Change:
+        """Record a plan and apply it. If a consumer was faster, record the result too."""
+        if not plan.changed_ids:
+            return plan
+        self._record_change(action, plan, **parameters)
+        changed_ids = change(plan.changed_ids)
+        if len(changed_ids) == len(plan.changed_ids):
+            return plan
+        result = assess_change(self.waiting, plan.changed_ids + plan.unchanged_ids, changed_ids)
+        self._record_change(f"{action} result", result)
+        return result
+
+    def _record_change(self, action: str, change: Change, **parameters: Any) -> None:
+        self.record(
+            action,
+            **parameters,
+            ids=change.changed_ids,
+            commands=len(change.changed_ids),
+            unchanged=change.obstacles or None,
+        )
+
+    def _cancel_all(self, ids: Sequence[UUID]) -> set[UUID]:
+        """Cancel waiting commands in batches. Return the ids of those that were cancelled."""
+        cancelled_ids: set[UUID] = set()
         keyed_ids = self.waiting.keyed_tasks_among(ids)
         dead_lease_ids = find_dead_leases(*self.scope) if keyed_ids else set()
         # From the last to the first, because otherwise each transaction would let the next one run.
@@ -290,18 +361,17 @@ class OperatorActions:
         for batch in self.waiting.batches([*other_ids, *keyed_last]):
             if dead_lease_ids:  # A process may have come back meanwhile.
                 dead_lease_ids = find_dead_leases(*self.scope)
-            cancelled_ids: set[UUID] = set()
             # If a consumer is working on one of the commands, they are cancelled one by one below.
             with suppress(ConcurrentWrite, TransactionConflict):
-                cancelled_ids = cancel_commands_in_one_transaction(
+                cancelled_ids |= cancel_commands_in_one_transaction(
                     self.component, batch, dead_lease_ids
                 )
             for command_id in batch:
-                if command_id not in cancelled_ids and not cancel_waiting_command(
+                if command_id not in cancelled_ids and cancel_waiting_command(
                     self.component, command_id, dead_lease_ids
                 ):
-                    not_waiting.append(command_id)
-        return not_waiting
+                    cancelled_ids.add(command_id)
+        return cancelled_ids
 
     # Tasks
 
@@ -381,9 +451,9 @@ class OperatorActions:
         """
         self.record("forget", rows=dict(findings.rows), errors=dict(findings.errors) or None)
         personal_data.cancel_incoming_commands()
-        waiting_ids = personal_data.waiting_command_ids()
+        cancellation = self.cancel(personal_data.waiting_command_ids())
         # A running task with an ordering key can only be cancelled after its attempt.
-        running_ids = self.waiting.ids_among(self.cancel(waiting_ids)) if waiting_ids else []
+        running_ids = self.waiting.ids_among(cancellation.unchanged_ids)
         deadline = monotonic() + seconds
         while unsent_count := personal_data.count_pending():
             if monotonic() >= deadline:
@@ -410,7 +480,7 @@ def dead_letter_selection_from_options(
     if options["text"] == "":
         raise click.UsageError("--text is empty.")
     for name in ("since", "until"):
-        if options[name]:
+        if options[name] is not None:
             options[name] = resolve_past_time(database.now(), options[name])
     return DeadLetterSelection(ids=ids, **options)
 

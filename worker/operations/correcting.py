@@ -8,11 +8,13 @@ from domain.ids import derive_command_id
 from domain.messages import Task
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY, SERVICE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetterView
+from persistence.stored_messages import StoredCommand
 from persistence.waiting.encoding import decode_origin, without_ordering_key
 from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
-from worker.amqp.wire import UNREADABLE_HEADER_MARKER
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.amqp.wire import UNREADABLE_HEADER_MARKER, message_from_stored_command
 from worker.component import Component
 from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import is_read_raw, stored_foreign_event
@@ -95,7 +97,11 @@ def _with_new_ordering_key(decoded: DecodedMessage, task: Task) -> DecodedMessag
 
 
 def is_editable(component: Component, letter: DeadLetterView) -> bool:
-    """Tell whether a body may be corrected as text. That could damage a raw one that is no JSON."""
+    """Tell whether an edited body could be sent. Editing could damage a raw one that is no JSON."""
+    if is_outgoing(letter.properties):
+        return False
+    if stored_foreign_event(letter) is None:
+        return _accepts_type_and_sender(component, letter)
     if not is_read_raw(component, letter):
         return True
     try:
@@ -103,6 +109,19 @@ def is_editable(component: Component, letter: DeadLetterView) -> bool:
     except ValueError, RecursionError:
         return False
     return True
+
+
+def _accepts_type_and_sender(component: Component, letter: DeadLetterView) -> bool:
+    """Tell whether a command's properties are valid. A correction cannot change them."""
+    message = message_from_stored_command(StoredCommand(letter.body, letter.properties))
+    message_type = message.type or ""
+    version = read_schema_version(message.headers)
+    if version is None or component.codec.command_class(message_type, version) is None:
+        return False
+    if letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE:
+        return True
+    is_internal = message_type in component.codec.internal_command_types
+    return not is_internal and not component.why_not_allowed(message_type, message.user_id)
 
 
 def _new_id_for(letter: DeadLetterView, shard_keys: frozenset[str]) -> UUID:

@@ -58,7 +58,7 @@ def build_routed_draft(
     # The class generates the aggregate's id, and the shard would generate another.
     if codec.command_id_name(message_type, version) in content:
         key = component.aggregate_by_command[type(command)].keys[0]
-        reason = f"{key}: Give it with a command_id, or a repeat could reach another shard."
+        reason = f"{key}: Give it, or a repeat of this command_id could reach another shard."
         raise Undecodable("invalid", reason)
     _, newest_version, body = codec.encode_with_id(command, command.command_id)
     return draft._replace(version=newest_version, content=parse_json_body(body.encode()))

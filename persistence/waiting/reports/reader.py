@@ -58,6 +58,7 @@ from persistence.waiting.reports.states import (
     IS_POISON_MESSAGE,
     WaitState,
     has_failed,
+    is_running_task,
     overdue_seconds,
     start_of_wait,
     state_at,
@@ -292,6 +293,22 @@ class WaitingCommands:
         has_state = state_at(self.database.now()) == state
         return len(self._ids_meeting(command_ids, has_state, is_awaited(retries)))
 
+    def states_of(self, command_ids: Sequence[UUID]) -> dict[UUID, WaitState]:
+        """Return the state of each of these commands that waits."""
+        rows = self._read_column(command_ids, state_at(self.database.now()), is_awaited(retries))
+        return {command_id: WaitState(state) for state, command_id in rows}
+
+    def cancellable_among(
+        self, command_ids: Sequence[UUID], dead_lease_ids: Collection[UUID]
+    ) -> list[UUID]:
+        """Return those of the ids whose commands wait, but no running task with an ordering key.
+
+        Such a task can be cancelled only if it has one of the dead leases.
+        """
+        holds_key = is_running_task(self.database.now()) & retries.c.task_key.is_not(None)
+        is_free = ~holds_key | retries.c.task_lease.in_(dead_lease_ids)
+        return self._ids_meeting(command_ids, is_free, is_awaited(retries))
+
     def count_paused_tasks(self, command_ids: Sequence[UUID]) -> int:
         """Count those of the ids that belong to tasks of a paused type."""
         if not read_paused_types(self.database, self.component_name):
@@ -381,12 +398,17 @@ class WaitingCommands:
         *conditions: Condition,
         order: ColumnElement[Any] = retries.c.id,
     ) -> list[UUID]:
-        rows: list[Any] = []
+        rows = self._read_column(command_ids, order, *conditions)
+        return list(dict.fromkeys(command_id for _, command_id in sorted(rows)))
+
+    def _read_column(
+        self, command_ids: Sequence[UUID], column: ColumnElement[Any], *conditions: Condition
+    ) -> Iterator[Any]:
+        """Yield a value and the id of each of these commands that meets the conditions."""
         for start in range(0, len(command_ids), IDS_PER_QUERY):
             part = self._part_of_commands(command_ids[start : start + IDS_PER_QUERY])
-            query = select(order, retries.c.command_id)
-            rows += self.database.read_by_index(query.where(part.where(*conditions).condition))
-        return list(dict.fromkeys(command_id for _, command_id in sorted(rows)))
+            query = select(column, retries.c.command_id)
+            yield from self.database.read_by_index(query.where(part.where(*conditions).condition))
 
     def _row_ids_mentioning(
         self, text: str, parts: Iterable[Part], is_match: Condition

@@ -65,11 +65,7 @@ def reschedule(
     """
     now = database.now()
     new_time = max(to or now, now)
-    is_movable = IS_TASK & ~is_running_task(now) & ~IS_BLOCKED_TASK
-    if to is None:
-        is_movable |= HAS_DUE_TIME
-    else:
-        is_movable |= retries.c.reason.in_((Reason.ATTEMPT, Reason.DATE))
+    is_movable = _is_movable(now, to)
     moves = _plan_moves(_read_by_ids(database, component_name, command_ids, is_movable), new_time)
     if new_time == now:  # A command that is due already keeps its time.
         moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
@@ -78,6 +74,21 @@ def reschedule(
         batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
         moved_ids |= _move_in_one_transaction(database, component_name, batch, is_movable)
     return moved_ids
+
+
+def find_movable(
+    database: Database, component_name: str, command_ids: Sequence[UUID], to: datetime | None = None
+) -> set[UUID]:
+    """Return the ids of the commands that `reschedule` would change at this moment."""
+    rows = _read_by_ids(database, component_name, command_ids, _is_movable(database.now(), to))
+    return {row.command_id for row in rows}
+
+
+def _is_movable(now: datetime, to: datetime | None) -> ColumnElement[bool]:
+    is_movable_task = IS_TASK & ~is_running_task(now) & ~IS_BLOCKED_TASK
+    if to is None:
+        return is_movable_task | HAS_DUE_TIME
+    return is_movable_task | retries.c.reason.in_((Reason.ATTEMPT, Reason.DATE))
 
 
 def _move_in_one_transaction(

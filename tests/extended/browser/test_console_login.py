@@ -47,9 +47,8 @@ def write_a_note(page: Page, address: str, database: Database) -> list[str]:
     page.goto(f"{address}/groups")
     page.locator("[data-row] a[href*='/groups/']").first.click()
     page.get_by_label("Note").fill("asked the shop")
-    with page.expect_response(lambda response: response.request.method == "POST") as saving:
-        page.get_by_role("button", name="Save").click()
-    assert saving.value.status < 400
+    page.get_by_role("button", name="Save").click()
+    expect(page.get_by_text("Saved the note.")).to_be_visible()
     return [entry["actor"] for entry in rows(database, audit) if entry["action"] == "dead group"]
 
 

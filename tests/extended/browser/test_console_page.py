@@ -1,9 +1,7 @@
 """The console in a browser, as somebody who has never seen it would use it."""
 
 import re
-from collections.abc import Iterator
 from datetime import UTC, datetime
-from threading import Event, Thread
 from uuid import uuid4
 
 import pytest
@@ -14,9 +12,10 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.tables import retries
+from tests.extended.browser.conftest import FAILED, INVALID, MALFORMED, PAUSE
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.console import AS_OPERATOR, OPERATOR, console_of, serving, wrong
+from tests.support.console import AS_OPERATOR, console_of, serving
 from tests.support.console_data import create_waiting_command
 from tests.support.lending import AGGREGATES, lending_component
 from tests.support.messages import UPDATE, read
@@ -45,6 +44,7 @@ PAGES = {
     "replays": "/operations",
     "waiting": "/waiting",
     "planned": "/waiting?planned=1",
+    "cancel": "/waiting/chosen?id={waiting}",
     "events": "/events",
     "aggregates": "/aggregates?field=version&value=1",
     "aggregate": "/aggregate?id={thing}",
@@ -69,71 +69,7 @@ SEEN = """seen => {
     Object.defineProperty(document, "hidden", { value: !seen, configurable: true });
     document.dispatchEvent(new Event("visibilitychange"));
 }"""
-FAILED, INVALID, MALFORMED = 40, 100, 60
-PAUSE = 10_000  # milliseconds between two looks of a live section, at most
 UNDER_WAY = re.compile("^([1-9]|[123][0-9])$")
-# The browser tells of answers that the pages show, too.
-REFUSALS = re.compile(r"status of (404|409|422) \(")
-
-
-@pytest.fixture
-def world(sqlite: Database) -> ReplayScenario:
-    """A component with 200 dead letters of three causes; the handler is mended since."""
-    world = ReplayScenario(sqlite)
-    world.failed(FAILED)
-    world.broken.clear()
-    world.processor.apply([read(UPDATE, wrong(value=number)) for number in range(INVALID)])
-    world.processor.apply([read(UPDATE, b"{") for _ in range(MALFORMED)])
-    return world
-
-
-@pytest.fixture
-def state(world: ReplayScenario) -> ConsoleState:
-    url = world.database.url.render_as_string(hide_password=False)
-    return console_of(settings(url), world.component.aggregates)
-
-
-@pytest.fixture
-def address(state: ConsoleState) -> Iterator[str]:
-    with serving(state) as address:
-        yield address
-
-
-@pytest.fixture(params=[(1440, "light"), (390, "dark")], ids=["screen", "phone"])
-def page(request: pytest.FixtureRequest, browser: Browser, address: str) -> Iterator[Page]:
-    """A page on a screen in light colours, and on a phone in dark ones."""
-    width, colours = request.param
-    viewport = {"width": width, "height": 900}
-    context = browser.new_context(viewport=viewport, color_scheme=colours, base_url=address)
-    login = {"token": OPERATOR.secret}
-    context.request.post("/login", form=login, headers={"origin": address}, max_redirects=0)
-    page = context.new_page()
-    page.set_default_timeout(20_000)
-    complaints: list[str] = []
-    page.on("console", lambda message: complaints.append(message.text))
-    page.on("pageerror", lambda error: complaints.append(str(error)))
-    page.on("request", lambda request: asked.append(request.url))
-    asked: list[str] = []
-    yield page
-    context.close()
-    assert [text for text in complaints if not REFUSALS.search(text)] == []
-    assert [url for url in asked if not url.startswith((address, "data:"))] == []
-
-
-@pytest.fixture
-def consumer(world: ReplayScenario) -> Iterator[None]:
-    """What relay and consumers do, as long as the test runs."""
-    stop = Event()
-
-    def work() -> None:
-        while not stop.wait(0.02):
-            world.consume()
-
-    thread = Thread(target=work)
-    thread.start()
-    yield
-    stop.set()
-    thread.join()
 
 
 def test_every_page_can_be_read_by_everybody_and_nothing_sticks_out(
@@ -142,8 +78,9 @@ def test_every_page_can_be_read_by_everybody_and_nothing_sticks_out(
     page.add_init_script(path=node_modules() / "axe-core" / "axe.min.js")
     told, (thing,) = {}, world.things(1)
     group = DeadLetterGroups(world.database, "tests").largest(1)[0].id
+    waiting = create_waiting_command(world.database)
     for name, path in PAGES.items():
-        page.goto(path.format(thing=thing, group=group))
+        page.goto(path.format(thing=thing, group=group, waiting=waiting))
         width = page.evaluate("document.documentElement.scrollWidth")
         page.evaluate(ONE_OF_EACH_ROW)
         found = page.evaluate(AXE)
@@ -304,6 +241,8 @@ def test_more_than_a_hundred_are_purged_only_once_their_number_is_typed(
     replay.get_by_label("Only the first").fill("150")
     expect(replay.get_by_role("button")).to_have_text("Replay 150 dead letters")
     expect(replay.get_by_label("Enter 150 to confirm")).to_be_visible()
+    replay.get_by_label("Only the first").fill("-2")
+    expect(replay.get_by_role("button")).to_have_text("Replay 200 dead letters")
     replay.get_by_label("Only the first").fill("1")
     expect(replay.get_by_role("button", name="Replay 1 dead letter", exact=True)).to_be_visible()
     expect(replay.get_by_label("to confirm")).to_be_hidden()
@@ -313,6 +252,7 @@ def test_more_than_a_hundred_are_purged_only_once_their_number_is_typed(
     assert page.url.endswith("/letters/chosen")
     form.get_by_label("Enter 200 to confirm").fill("200")
     button.click()
+    expect(page.get_by_text("Purged 200 dead letters.")).to_be_visible()
     expect(page.get_by_text("There are no dead letters.")).to_be_visible()
     assert DeadLetterReader(world.database, "tests").count(ALL_DEAD_LETTERS) == 0
 
@@ -337,7 +277,7 @@ def test_the_keys_choose_rows_and_the_number_is_in_the_button(
     for key in "jxjjx":
         page.keyboard.press(key)
     page.get_by_role("button", name="Replay or purge 2 selected…").click()
-    expect(page.get_by_role("heading", name="2 dead letters to replay")).to_be_visible()
+    expect(page.get_by_role("heading", name="2 dead letters selected")).to_be_visible()
     page.go_back()
     page.keyboard.press("?")
     expect(page.get_by_role("dialog")).to_be_visible()
@@ -368,7 +308,7 @@ def test_a_page_turns_grey_while_the_console_is_away(
         expect(figures).to_have_css("filter", "grayscale(1)")
         with serving(ConsoleState(own, state.console, world.component.aggregates)):
             page.clock.fast_forward(PAUSE)
-            expect(note).to_have_count(0)
+            expect(note).to_be_empty()
             # The first answer may come before the console has seen anything.
             expect(figures).to_have_css("filter", "none")
 
@@ -387,10 +327,9 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: Repla
     expect(page.locator("[data-row]")).to_have_count(MALFORMED + 1)
     page.get_by_role("checkbox").first.check()
     bury(2)
-    expect(page.get_by_text("2 new: show")).to_be_visible()
-    expect(page.get_by_role("button", name="1 selected")).to_be_visible()
-    page.get_by_role("link", name="show", exact=True).click()
     expect(page.locator("[data-row]")).to_have_count(MALFORMED + 3)
+    expect(page.get_by_role("checkbox").nth(2)).to_be_checked()
+    expect(page.get_by_role("button", name="Export 1 selected")).to_be_visible()
     page.locator("[data-row] a").first.click()
     page.get_by_role("link", name="Cause", exact=True).click()
     expect(page.get_by_role("heading", name=f"{MALFORMED + 3} dead letters")).to_be_visible()
@@ -430,7 +369,7 @@ def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
     create_waiting_command(world.database)
     page.goto("/waiting")
     page.get_by_role("checkbox", name="Choose command").check()
-    time = page.locator("form[data-choice]").get_by_label("Move to")
+    time = page.locator("#chosen").get_by_label("Move to")
     time.press("Enter")
     page.get_by_role("button", name="Move 1 selected").click()
     expect(page.locator("[name=to] + .wrong")).to_have_text("Enter a time.")
@@ -450,10 +389,10 @@ def test_choosing_a_planned_command_shows_a_warning(page: Page, world: ReplaySce
     planned = retries.update().values(reason="date", error=None, properties=properties)
     world.database.write(planned)
     page.goto("/waiting?planned=1")
-    warning = page.get_by_text("Selected commands that are only planned")
+    warning = page.get_by_text("commands that are only planned")
     expect(warning).to_be_hidden()
     page.get_by_role("checkbox", name="Choose command").check()
-    expect(warning).to_contain_text("have not failed: 1")
+    expect(warning).to_be_visible()
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)

@@ -88,7 +88,7 @@ def test_one_that_has_failed_names_its_dead_letter(database):
 def test_one_that_was_cancelled_has_failed(database):
     command_id = failed(database, create(), attempts=3)
     own = component(database)
-    assert OperatorActions(own, "ann").cancel([UUID(command_id)]) == []
+    assert OperatorActions(own, "ann").cancel([UUID(command_id)]).unchanged_ids == []
     known = told(command_id)
     assert (known["state"], known["outcome"]["body"]["code"]) == ("failed", "cancelled")
 

@@ -142,6 +142,7 @@ def test_a_corrected_body_is_checked_first_and_the_audit_names_what_changed(clie
     assert client.post(place, data={"body": good}).status_code == 200
     assert letters(database) == 0
     parameters = rows(database, audit)[0]["parameters"]
+    assert len(parameters.pop("command_ids")) == 1
     assert parameters == {"ids": [letter], "letters": 1, "corrected": ["value"]}
 
 
@@ -285,19 +286,22 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
     assert client.post("/waiting/cancel", data=chosen | {"count": 4}).json() == {"cancelled": 4}
     assert [one["id"] for one in client.get("/waiting").json()["commands"]] == [str(other)]
     page = client.get("/waiting", headers={"accept": "text/html"}).text
-    assert "Cancel 1 command<" in page
+    assert "Cancel 1 command…<" in page
 
 
 @on_sqlite
 def test_ids_of_commands_that_do_not_wait_leave_nothing_in_the_audit(client, database):
     waiting, made_up = create_waiting_command(database), [str(uuid4()) for _ in range(20)]
     for path, told in (("/waiting/now", "hurried"), ("/waiting/cancel", "cancelled")):
-        assert client.post(path, json={"id": made_up}).json() == {told: 0}
+        assert client.post(path, json={"id": made_up}).json() == {
+            told: 0,
+            "unchanged": {"ended": 20},
+        }
     assert rows(database, audit) == []
     some = {"id": [*made_up, str(waiting)]}
-    assert client.post("/waiting/now", json=some).json() == {"hurried": 1}
+    assert client.post("/waiting/now", json=some).json()["hurried"] == 1
     assert [entry["parameters"] for entry in rows(database, audit)] == [
-        {"ids": [str(waiting)], "commands": 1}
+        {"ids": [str(waiting)], "commands": 1, "unchanged": {"ended": 20}}
     ]
 
 

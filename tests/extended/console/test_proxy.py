@@ -104,7 +104,7 @@ def test_a_console_can_be_under_a_path(cut, sqlite: Database):
         assert len(links) > 10
         assert [link for link in links if not link.startswith("/shop/console/")] == []
         answer = client.post(f"{prefix}/waiting/now", data={"all": 1, "count": 0}, headers=PAGE)
-        assert answer.headers["location"] == "/shop/console/waiting"
+        assert answer.headers["location"].startswith("/shop/console/waiting?done=")
     with console(sqlite, ANN, url=url) as client:
         answer = client.get(f"{prefix}/letters", headers=PAGE)
         assert answer.headers["location"] == "/shop/console/login?next=%2Fletters"

@@ -124,18 +124,6 @@ def test_events_of_one_batch_are_listed_by_their_versions(database):
     assert [event["version"] for event in events] == [*range(12, 0, -1)]
 
 
-def test_commands_that_wait_for_their_turn_say_why_they_are_not_sent_now(database):
-    thing, ordered = uuid4(), component(database, fail, ordered_retries=True)
-    behind = [update(thing), update(thing)]
-    Processor(ordered).apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "bug"))])
-    Processor(ordered).apply([read(UPDATE, body) for body in behind])
-    with console(database) as client:
-        answer = client.post(
-            "/waiting/now", data={"id": [body["command_id"] for body in behind]}, headers=HTML
-        )
-    assert (answer.status_code, "is blocked by command" in answer.text) == (409, True)
-
-
 def test_a_next_try_in_months_has_its_date(database):
     date = database.now() + timedelta(days=90)
     dated = read(CREATE, create(), headers={"deliver-at": date.isoformat()})

@@ -20,7 +20,7 @@ from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.inbox.store import Inbox
-from persistence.tables import dead_letters, inbox, outbox, retries
+from persistence.tables import audit, dead_letters, inbox, outbox, retries
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.reports.rescheduling import COMMANDS_PER_RESCHEDULE_TRANSACTION, reschedule
 from tests.support.component import component, rows
@@ -312,7 +312,7 @@ def test_what_does_not_wait_is_not_cancelled(scenario):
 def ended(scenario: WaitingScenario, commands: Sequence[DecodedMessage]) -> list[bool]:
     """Cancel these; return whether each of them still waited."""
     ids = [command.command_id for command in commands]
-    left = OperatorActions(scenario.component, "ann").cancel(ids)
+    left = OperatorActions(scenario.component, "ann").cancel(ids).unchanged_ids
     return [command_id not in left for command_id in ids]
 
 
@@ -322,7 +322,7 @@ def test_many_are_cancelled_in_one_transaction(scenario):
     commit = Batch.commit
     with patch.object(Batch, "commit", autospec=True, side_effect=commit) as commits:
         assert ended(scenario, [*commands, stranger]) == [True] * 4 + [False]
-    assert commits.call_count <= 2  # one for them, one for a second look at the stranger
+    assert commits.call_count == 1
     assert {entry["status"] for entry in rows(scenario.database, inbox)} == {"failed"}
     assert [letter["kind"] for letter in rows(scenario.database, dead_letters)] == ["cancelled"] * 4
     assert len(rows(scenario.database, outbox)) == 8
@@ -364,6 +364,10 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
         with patch.object(Inbox, "read", before_another_ends_it):
             assert ended(scenario, commands) == [True, False, True]
     assert len(rows(postgresql, dead_letters)) == 3
+    plan, result = rows(postgresql, audit)
+    assert (plan["action"], plan["parameters"]["commands"]) == ("waiting cancel", 3)
+    assert (result["action"], result["parameters"]["commands"]) == ("waiting cancel result", 2)
+    assert result["parameters"]["unchanged"] == {"ended": 1}
 
 
 def test_a_consumer_that_has_it_first_wins(postgresql):

@@ -101,7 +101,7 @@ def test_send_routes_by_the_id_that_it_has_generated(shards):
     run(command, input=b"{}\n" * 30, env=variables, cwd=ROOT, check=True, timeout=60)
     assert sum(shard.count("sample_things") for shard in shards) == 30
     error = refusal(shards.low, "send", "thing.Create", f"command_id={uuid4()}")
-    assert "thing_id: Give it with a command_id" in error
+    assert "thing_id: Give it, or a repeat" in error
 
 
 def test_the_console_of_one_shard_sends_to_the_other(shards):

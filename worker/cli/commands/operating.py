@@ -304,7 +304,7 @@ _list_audit_log_cli_command = lazy_cli_command(
         Option(["--by"], metavar="NAME", help="Select by person or operating system user."),
         Option(
             ["--action"],
-            help="Select actions that begin with TEXT, such as read, dead or 'dead purge'.",
+            help="Select actions with a word that begins with TEXT, such as read, dead or purge.",
         ),
         Option(
             ["--since"],

@@ -96,7 +96,8 @@ _reschedule_waiting_cli_command = lazy_cli_command(
             ["--to"],
             type=DURATION_OR_TIME_CLICK_TYPE,
             required=True,
-            help="The new due time: a delay such as 2h, or a time in UTC such as 2026-12-24T18:00.",
+            help="The new due time: a delay such as 2h, or a future time in UTC, as"
+            " YYYY-MM-DDTHH:MM.",
         ),
         *_COMMAND_SELECTION_CLI_PARAMETERS,
     ],

@@ -11,7 +11,7 @@ from starlette.responses import Response, StreamingResponse
 
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
-from worker.console.errors import RequestError
+from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.filters import parse_dead_letter_filter, parse_dead_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
@@ -46,7 +46,7 @@ def list_dead_letters(request: ConsoleRequest) -> Response:
     `sort` orders only the rows of one page.
     """
     state = request.app_state
-    filters = parse_dead_letter_filter_form(request)
+    filters = parse_dead_letter_filter_form(request).pinned(state.dead_letters)
     if request.field("sort") == "id":
         read_letters = partial(state.dead_letters.oldest, filters.selection)
         cursor_field = "after"
@@ -175,19 +175,57 @@ def show_dead_letter_cause(request: ConsoleRequest) -> Response:
     }
     if not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
         data |= {"most_hit": [], "senders": []}
-    return request.render("cause.html", data)
+    return request.render("cause.html", data, is_editable=is_editable(state.component, letters[0]))
 
 
 def set_cause_note_owner_or_hold(request: ConsoleRequest) -> Response:
-    """Set the note or the owner of a group of dead letters, put it on hold, or release it."""
+    """Set the note or the owner of a group of dead letters, put it on hold, or release it.
+
+    A form sends the texts that it began with as `old_note` and `old_owner`. A text is then saved
+    only if the user has changed it, and only if nobody else has.
+    """
     group_id = request.path_params["id"]
+    location = f"/groups/{group_id}"
     fields = dict(request.fields)
-    changes: dict[str, Any] = {name: fields[name] for name in ("note", "owner") if name in fields}
+    changes: dict[str, Any] = {
+        name: fields[name]
+        for name in ("note", "owner")
+        if name in fields and fields[name] != fields.get(f"old_{name}")
+    }
+    expected = _require_unchanged_texts(request, group_id, changes)
     if "on_hold" in fields:
         changes["on_hold"] = fields["on_hold"] == "true"
     if changes.get("on_hold"):
         held_until = request.parse_field("held_until", DURATION_OR_TIME_CLICK_TYPE)
         if held_until:
             changes["held_until"] = held_until
-    request.audited_actions().annotate_group(group_id, changes)
-    return request.redirect_or_json(f"/groups/{group_id}", group=group_id, **changes)
+    if not changes and "old_note" in fields:
+        return request.redirect_or_json(location, "Nothing was changed.", group=group_id)
+    request.audited_actions().annotate_group(group_id, changes, expected)
+    return request.redirect_or_json(location, _describe_changes(changes), group=group_id, **changes)
+
+
+def _require_unchanged_texts(
+    request: ConsoleRequest, group_id: str, changes: dict[str, Any]
+) -> dict[str, str | None]:
+    """Return the stored texts that a form replaces, or raise if they are not those that it saw."""
+    fields = dict(request.fields)
+    names = [name for name in changes if f"old_{name}" in fields]
+    group = request.app_state.dead_letter_groups.find(group_id) if names else None
+    stored = {name: getattr(group, name) for name in names} if group else {}
+    for name, text in stored.items():
+        # The field of a form has no line breaks.
+        if (text or "").split() not in (fields[f"old_{name}"].split(), changes[name].split()):
+            message = (
+                f'Somebody else has changed the {name} to "{text or ""}", so nothing was saved.'
+                " Reload the page, and add your text to it."
+            )
+            raise invalid_field_error(name, message, 409)
+    return stored
+
+
+def _describe_changes(changes: dict[str, Any]) -> str:
+    sentences = [f"Saved the {name}." for name in ("owner", "note") if name in changes]
+    if "on_hold" in changes:
+        sentences.append("The cause is on hold." if changes["on_hold"] else "Released the cause.")
+    return " ".join(sentences)

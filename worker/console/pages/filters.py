@@ -1,11 +1,13 @@
 """Reads the request fields that name an aggregate, or that select dead letters."""
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 import click
 
 from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from worker.component import Component
 from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
@@ -82,6 +84,20 @@ class DeadLetterFilter(NamedTuple):
     texts: dict[str, str]
     fields: list[tuple[str, str]]
 
+    @property
+    def pinned_fields(self) -> list[tuple[str, str]]:
+        """The fields for an action, which select the same dead letters however late it comes."""
+        times = {"since": self.selection.since, "until": self.selection.until}
+        fields = [(name, text) for name, text in self.fields if name not in times]
+        fields += [(name, time.isoformat()) for name, time in times.items() if time]
+        return [*fields, ("up_to", str(self.selection.up_to))]
+
+    def pinned(self, reader: DeadLetterReader) -> DeadLetterFilter:
+        """Leave out the dead letters that arrive from now on, unless `up_to` has done so."""
+        if self.selection.up_to is not None:
+            return self
+        return self._replace(selection=replace(self.selection, up_to=reader.last_id()))
+
 
 def parse_dead_letter_filter(request: ConsoleRequest) -> DeadLetterFilter:
     """Parse a request's dead-letter filter. Raises `RequestError` if a field is invalid."""
@@ -97,6 +113,7 @@ def _build_dead_letter_filter(request: ConsoleRequest, parse: FieldParser) -> De
     state = request.app_state
     values = {name: parse(name, field_type) for name, field_type in FILTER_FIELD_TYPES.items()}
     letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
+    values["up_to"] = request.parse_int_field("up_to")
     selection = dead_letter_selection_from_options(state.read_database, letter_ids, **values)
     texts = {name: request.field(name) or "" for name in (*FILTER_FIELD_TYPES, *AGGREGATE_FIELDS)}
     if parse_aggregate_filter(request, parse):

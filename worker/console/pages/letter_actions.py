@@ -29,9 +29,11 @@ from worker.operations.tasks import (
 from worker.operations.unclear_ids import require_letters_of_one_kind
 from worker.runtime.exceptions import NotReplayable, StopRequested
 from worker.runtime.logs.logger import log
+from worker.runtime.units import format_count_with_noun
 
 MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW = 2000
 MAX_REASONS_IN_REPLAY_PREVIEW = 10
+MAX_CAUSES_IN_REPLAY_PREVIEW = 10
 MAX_CONCURRENT_REPLAYS = 3
 MIN_REPLAY_MESSAGES_PER_SECOND = 0.1
 MAX_REPLAY_MESSAGES_PER_SECOND = 1_000_000
@@ -44,11 +46,8 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
     `up_to`. A request to replay them passes both back.
     """
     state = request.app_state
-    filters = parse_dead_letter_filter(request)
-    max_letter_id = request.parse_int_field("up_to")
-    selection, letter_ids = request.audited_actions().select_for_replay(
-        filters.selection, max_letter_id
-    )
+    filters = parse_dead_letter_filter(request).pinned(state.dead_letters)
+    selection, letter_ids = request.audited_actions().select_for_replay(filters.selection)
     previewed_ids = letter_ids[:MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW]
     result = preview_replay(state.component, state.dead_letters, previewed_ids)
     reasons = [
@@ -67,8 +66,13 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
         "dated": result.dated,
         **_notice_about_replayed_tasks(state, selection, letter_ids),
     }
+    causes = state.dead_letter_groups.largest(MAX_CAUSES_IN_REPLAY_PREVIEW, selection)
     return request.render(
-        "replay_preview.html", data, filters=filters, task_notice=data.get("notice")
+        "replay_preview.html",
+        data,
+        filters=filters,
+        causes=[request.redactor.redact_group(cause) for cause in causes],
+        task_notice=data.get("notice"),
     )
 
 
@@ -98,8 +102,7 @@ def start_dead_letter_replay(request: ConsoleRequest) -> Response:
     ):
         raise invalid_field_error("rate", "Enter a number from 0.1 to 1,000,000.")
     backfill_dead_letter_cause_hashes(state.component.database, state.component_name)
-    max_letter_id = request.parse_int_field("up_to")
-    selection, letter_ids = request.audited_actions().select_for_replay(selection, max_letter_id)
+    selection, letter_ids = request.audited_actions().select_for_replay(selection)
     limit = request.parse_int_field("first", minimum=1)
     _require_confirmed_dead_letter_count(request, len(letter_ids), limit)
     letter_ids = letter_ids[:limit]
@@ -197,17 +200,16 @@ def resend_edited_dead_letter(request: ConsoleRequest) -> Response:
 def purge_dead_letters(request: ConsoleRequest) -> Response:
     """Delete the selected dead letters, including those of causes on hold."""
     selection = parse_dead_letter_filter(request).selection
-    max_letter_id = request.parse_int_field("up_to")
-    if max_letter_id is None:
+    if selection.up_to is None:
         raise RequestError(
             422, "up_to is required: the highest dead letter id. See /letters/chosen."
         )
-    selection = replace(selection, up_to=max_letter_id)
     state = request.app_state
     require_letters_of_one_kind(state.component, state.dead_letters, selection, "aggregate_type")
     _require_confirmed_dead_letter_count(request, state.dead_letters.count(selection))
     purged_count = sum(request.audited_actions().purge(selection))
-    return request.redirect_or_json("/groups", purged=purged_count)
+    report = f"Purged {format_count_with_noun(purged_count, 'dead letter')}."
+    return request.redirect_or_json("/groups", report, purged=purged_count)
 
 
 def _require_confirmed_dead_letter_count(

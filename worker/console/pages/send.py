@@ -1,6 +1,7 @@
 """The form for sending a command, and the handler that publishes the command."""
 
 import json
+from collections.abc import Collection
 from typing import Any
 
 from starlette.responses import Response
@@ -10,7 +11,7 @@ from schemas.fields.json_values import MAX_DEPTH_KEYWORD
 from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.sending_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
-from worker.console.errors import RequestError
+from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_PURGE, ROLE_SEND
 from worker.operations.actions import audit_if_database_reachable
@@ -36,6 +37,7 @@ JsonSchema = dict[str, Any]
 
 # Keeps the command's properties apart from the form's own fields, `type` and `check`.
 FORM_FIELD_PREFIX = "field."
+NULL_FIELD_PREFIX = "null."  # A checkbox, since an optional field that is left empty is omitted.
 _BUILT_IN_TYPES = (CancelCommand.__name__, SendSnapshot.__name__)
 
 
@@ -69,7 +71,14 @@ def show_send_form(request: ConsoleRequest) -> Response:
         ),
         "may": {"send": request.has_role(ROLE_SEND)},
     }
-    return request.render("send.html", data)
+    nullable_names = _nullable_field_names(request, command_type)
+    return request.render("send.html", data, nullable_names=nullable_names)
+
+
+def _nullable_field_names(request: ConsoleRequest, command_type: str) -> set[str]:
+    """Return the fields that can be None. In other optional ones, null stands for the default."""
+    fields = request.app_state.component.codec.command_schema(command_type, 1).fields
+    return {field.data_key or name for name, field in fields.items() if field.allow_none}
 
 
 def send_command(request: ConsoleRequest) -> Response:
@@ -82,7 +91,11 @@ def send_command(request: ConsoleRequest) -> Response:
     if "body" in fields:
         body = parse_json_body(fields["body"].encode(errors="surrogatepass"))
     else:
-        body = command_body_from_form(entry["payload"], fields)
+        nullable_names = _nullable_field_names(request, entry["name"])
+        body = command_body_from_form(entry["payload"], fields, nullable_names)
+    if request.submission_id and not request.field("check"):
+        # The consumer then recognizes a repeat, even if this console was restarted in between.
+        body = {command_id_json_key(entry): str(request.submission_id), **body}
     command = build_routed_draft(request.app_state.component, entry["name"], body)
     programs = _example_publisher_code_by_language(settings, entry, command.content)
     result = {"command_id": command.command_id, "programs": programs}
@@ -101,11 +114,16 @@ def _publish_and_confirm(settings: Settings, command: CommandDraft) -> None:
     def on_confirmation(_command: object, is_accepted: bool) -> None:
         confirmations.append(is_accepted)
 
-    with settings.open_broker("send") as broker:
-        destination = Destination(settings.command_queue, settings.command_exchange)
-        sender = CommandSender(broker, destination, on_confirmation)
-        sender.send(command)
-        sender.finish()
+    try:
+        with settings.open_broker("send") as broker:
+            destination = Destination(settings.command_queue, settings.command_exchange)
+            sender = CommandSender(broker, destination, on_confirmation)
+            sender.send(command)
+            sender.finish()
+    except BrokerUnavailable as error:
+        raise BrokerUnavailable(
+            f"RabbitMQ is unavailable, and has not confirmed the command: {error}"
+        ) from error
     if confirmations != [True]:
         raise BrokerUnavailable(QUEUE_FULL_MESSAGE)
 
@@ -194,17 +212,26 @@ def _enum_choices_as_text(schema: JsonSchema) -> list[str]:
     return [json.dumps(value) for value in values]
 
 
-def command_body_from_form(schema: JsonSchema, form: dict[str, str]) -> dict[str, Any]:
+def command_body_from_form(
+    schema: JsonSchema, form: dict[str, str], nullable_names: Collection[str] = ()
+) -> dict[str, Any]:
     """Build a command's body from a submitted form.
 
-    Empty fields are left out. A field is parsed as JSON unless its schema asks for a string.
+    An empty field is left out, unless it is required and may be null, or is marked as null. A field
+    is parsed as JSON unless its schema asks for a string.
     """
     body: dict[str, Any] = {}
+    required_names = schema.get("required", [])
     for name, property_schema in schema.get("properties", {}).items():
         text = form.get(FORM_FIELD_PREFIX + name)
+        is_marked_null = bool(form.get(NULL_FIELD_PREFIX + name))
+        if text and is_marked_null:
+            raise invalid_field_error(name, "Enter a value or choose null, not both.")
         if not text:
-            continue
-        if _non_null_json_schema_types(property_schema) == {"string"}:
+            needs_null = text == "" and name in required_names and name in nullable_names
+            if is_marked_null or needs_null:
+                body[name] = None
+        elif _non_null_json_schema_types(property_schema) == {"string"}:
             body[name] = text
         elif MAX_DEPTH_KEYWORD in property_schema:
             # A `JsonValue` would take mistyped JSON for a text.

@@ -1,13 +1,8 @@
-"""The handlers that pause, resume and retry one type of task."""
-
-from dataclasses import replace
+"""The handlers that pause and resume one type of task."""
 
 from starlette.responses import Response
 
-from worker.console.errors import invalid_field_error
 from worker.console.request import ConsoleRequest
-
-_TABLE_OF_TASKS = "/waiting#tasks"
 
 
 def pause_task_type(request: ConsoleRequest) -> Response:
@@ -15,8 +10,10 @@ def pause_task_type(request: ConsoleRequest) -> Response:
 
     The key `changed` of the answer is false if the type was already paused.
     """
-    has_changed = request.audited_actions().pause(_task_type(request))
-    return request.redirect_or_json(_TABLE_OF_TASKS, changed=has_changed)
+    task_type = request.require_field("type", "Name a type of task.")
+    has_changed = request.audited_actions().pause(task_type)
+    report = f"Paused {task_type}." if has_changed else f"{task_type} was already paused."
+    return request.redirect_or_json("/waiting", report, changed=has_changed)
 
 
 def resume_task_type(request: ConsoleRequest) -> Response:
@@ -24,25 +21,7 @@ def resume_task_type(request: ConsoleRequest) -> Response:
 
     The key `changed` of the answer is false if the type was not paused.
     """
-    has_changed = request.audited_actions().resume(_task_type(request))
-    return request.redirect_or_json(_TABLE_OF_TASKS, changed=has_changed)
-
-
-def retry_failed_tasks(request: ConsoleRequest) -> Response:
-    """Make the failed tasks of one type due now. Their number moves, so none is confirmed.
-
-    Unlike the other buttons of the page, this takes all that have failed by now, and not only
-    those that were shown.
-    """
-    task_type = _task_type(request)
-    failed = replace(request.app_state.waiting_commands, type=task_type, only_failed=True)
-    ids = list(failed.tasks_that_may_have_run(failed.ids()))
-    unchanged_ids = request.audited_actions().reschedule(ids, failed=True, type=task_type)
-    return request.redirect_or_json(_TABLE_OF_TASKS, hurried=len(ids) - len(unchanged_ids))
-
-
-def _task_type(request: ConsoleRequest) -> str:
-    task_type = request.field("type")
-    if not task_type:
-        raise invalid_field_error("type", "Name a type of task.")
-    return task_type
+    task_type = request.require_field("type", "Name a type of task.")
+    has_changed = request.audited_actions().resume(task_type)
+    report = f"Resumed {task_type}." if has_changed else f"{task_type} was not paused."
+    return request.redirect_or_json("/waiting", report, changed=has_changed)

@@ -1,50 +1,33 @@
-"""The page of waiting commands, and the handlers that reschedule or cancel them."""
+"""The page of waiting commands."""
 
-from collections.abc import Callable
 from dataclasses import replace
-from datetime import timedelta
-from functools import partial
-from typing import Any, NamedTuple
-from uuid import UUID
+from typing import Any
 
 import click
 from starlette.responses import Response
 
 from persistence.waiting.reports.counts import total_by_state
 from persistence.waiting.reports.groups import WaitingCommandGroup
-from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
+from persistence.waiting.reports.reader import WaitingCommandView
 from persistence.waiting.reports.states import WaitState
 from persistence.waiting.reports.task_status import read_task_status
-from worker.console.errors import RequestError, invalid_field_error
+from worker.console.pages.filters import parse_aggregate_filter
 from worker.console.request import ConsoleRequest
 from worker.operations.command_json import waiting_json
 from worker.operations.command_view import CommandView
 from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
 from worker.operations.task_control import list_task_types
-from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.waiting import (
     OMITTED_PLANNED_NOTICE,
-    explain_failed_cancel_or_reschedule,
     explain_group_wait,
-    planned_commands_notice,
     suggest_command_types,
 )
-from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
+from worker.runtime.units import DURATION_CLICK_TYPE
 
 COMMANDS_PER_PAGE = 100
 MAX_WAIT_CAUSES_LISTED = 200
-MAX_PAGE_AGE = timedelta(days=7)
-TIME_FIELD = click.DateTime(["%Y-%m-%dT%H:%M:%S.%f%z"])
 SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
-
-
-class _ActionResult(NamedTuple):
-    """The page to show next, the number of changed commands, and further keys for the answer."""
-
-    location: str
-    changed: int
-    warnings: dict[str, int]
 
 
 def list_waiting_commands(request: ConsoleRequest) -> Response:
@@ -72,14 +55,18 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     since = request.parse_filter_field("since", DURATION_CLICK_TYPE)
     only_failed = bool(request.parse_filter_field("failed", click.BOOL))
     waiting = replace(
-        state.waiting_commands, type=command_type, within=since, only_failed=only_failed
+        state.waiting_commands,
+        type=command_type,
+        within=since,
+        aggregates=parse_aggregate_filter(request, request.parse_filter_field) or None,
+        only_failed=only_failed,
     )
     shown_at = state.read_database.now()
     listed = replace(waiting, planned=_parse_planned_field(request))
     rows = listed.due_next(COMMANDS_PER_PAGE, skip=offset)
     # The page shows no bodies, but an error message may quote one.
     request.audit_body_access(commands=[str(row.id) for row in rows if row.error])
-    commands = [_describe_for_user(request, row) for row in rows]
+    commands = [describe_for_user(request, row) for row in rows]
     causes = waiting.causes()
     is_partial = listed.may_omit_planned()
     listed_causes = [each for each in causes if listed.planned in (None, bool(each.planned))]
@@ -129,7 +116,8 @@ def _parse_planned_field(request: ConsoleRequest) -> bool | None:
     return planned if request.wants_json else bool(planned)
 
 
-def _describe_for_user(request: ConsoleRequest, row: WaitingCommandView) -> CommandView:
+def describe_for_user(request: ConsoleRequest, row: WaitingCommandView) -> CommandView:
+    """Return a waiting command without the texts that the user may not see."""
     redactor = request.redactor
     command = redactor.redact_command(describe_waiting_command(request.app_state.component, row))
     return replace(command, error=redactor.redact_reason(row.error) or None)  # masks secrets
@@ -138,131 +126,3 @@ def _describe_for_user(request: ConsoleRequest, row: WaitingCommandView) -> Comm
 def _describe_cause(request: ConsoleRequest, cause: WaitingCommandGroup) -> dict[str, Any]:
     error = request.redactor.redact_reason(cause.error) or None
     return cause._asdict() | {"error": error, "explanation": explain_group_wait(cause)}
-
-
-def make_commands_due_now(request: ConsoleRequest) -> Response:
-    """Make the selected waiting commands due immediately."""
-    result = _change_selected_commands(request, request.audited_actions().reschedule)
-    return request.redirect_or_json(result.location, hurried=result.changed, **result.warnings)
-
-
-def reschedule_commands(request: ConsoleRequest) -> Response:
-    """Make the selected waiting commands due at the time in the field `to`."""
-    due_at = request.parse_field("to", DURATION_OR_TIME_CLICK_TYPE)
-    if not due_at:
-        raise invalid_field_error("to", "Enter a time.")
-    reschedule = partial(request.audited_actions().reschedule, to=due_at)
-    result = _change_selected_commands(request, reschedule)
-    return request.redirect_or_json(result.location, moved=result.changed, **result.warnings)
-
-
-def cancel_commands(request: ConsoleRequest) -> Response:
-    """Cancel the selected waiting commands.
-
-    If they include tasks whose work may have been done, the key `notice` of the answer says so.
-    """
-    waiting = request.app_state.waiting_commands
-    notice: dict[str, str] = {}
-
-    def cancel(command_ids: list[UUID], **filters: Any) -> list[UUID]:
-        begun_ids = waiting.tasks_that_may_have_run(command_ids)  # Cancelling deletes their rows.
-        unchanged_ids = request.audited_actions().cancel(command_ids, **filters)
-        begun_ids.difference_update(unchanged_ids)
-        if begun_ids:
-            notice["notice"] = cancelled_tasks_notice(len(begun_ids))
-        return unchanged_ids
-
-    result = _change_selected_commands(request, cancel)
-    return request.redirect_or_json(
-        result.location, cancelled=result.changed, **result.warnings, **notice
-    )
-
-
-def _confirmed_ids(
-    request: ConsoleRequest,
-    matching: WaitingCommands,
-    cause: str | None,
-    include_planned: bool | None,
-) -> list[UUID]:
-    """Return the ids of the matching commands, as far as the request has confirmed them.
-
-    The page's buttons tell when it was built, and so need no exact count: that moves during an
-    incident. They select the commands that were shown then, which were never only planned.
-    These must still match the filter, and `count` is their upper limit. `shown_at` must be a time
-    of the last seven days.
-    """
-    shown_at = request.parse_field("shown_at", TIME_FIELD)
-    if shown_at is None:
-        if include_planned is False:
-            matching = replace(matching, planned=False)
-        command_ids = matching.ids(cause)
-        if include_planned is None and cause is None:
-            _refuse_planned_commands(matching, command_ids)
-        request.require_confirmed_count(len(command_ids))
-        return command_ids
-    count = request.parse_int_field("count", minimum=1)
-    if count is None:
-        raise invalid_field_error("count", "Give the number of commands that were shown.")
-    request.require_confirmed_count(count)
-    age = matching.database.now() - shown_at
-    if abs(age) > MAX_PAGE_AGE:
-        raise invalid_field_error("shown_at", "This page is too old. Load it again.")
-    within = matching.within and matching.within + age
-    shown = replace(matching, within=within, planned=False, shown_at=shown_at)
-    return shown.ids(cause)[:count]
-
-
-def _parse_include_planned(request: ConsoleRequest) -> bool | None:
-    """Return None only if the field is missing: JSON's `false` arrives as an empty field."""
-    if "include_planned" not in dict(request.fields):
-        return None
-    return bool(request.parse_field("include_planned", click.BOOL))
-
-
-def _refuse_planned_commands(waiting: WaitingCommands, command_ids: list[UUID]) -> None:
-    if count := waiting.count_in_state(command_ids, WaitState.PLANNED):
-        remedy = "Nothing was changed. Give 1 to include them, or 0 to leave them out."
-        raise invalid_field_error("include_planned", f"{planned_commands_notice(count)} {remedy}")
-
-
-def _change_selected_commands(
-    request: ConsoleRequest, change: Callable[..., list[UUID]]
-) -> _ActionResult:
-    """Apply an action to the waiting commands with the given ids, or to all that match a filter.
-
-    If an action on several commands includes some that are only planned, the key `planned` of the
-    answer has their number.
-
-    Args:
-        request: Has either the field `id`, or the field `all` with a filter and a confirmed count.
-        change: Takes the command ids and the filter. Returns the ids that it could not change.
-    """
-    only_failed = bool(request.parse_field("failed", click.BOOL))
-    waiting = replace(request.app_state.waiting_commands, only_failed=only_failed)
-    requested_ids = set(request.parse_field_list("id", click.UUID))
-    if bool(requested_ids) == bool(request.field("all")):
-        raise RequestError(422, "Select either individual commands or all commands.")
-    filters: dict[str, Any] = {"failed": only_failed or None}
-    if requested_ids:
-        command_ids = waiting.ids_among(list(requested_ids))
-    else:
-        filters["type"] = request.field("type")
-        filters["since"] = request.parse_field("since", DURATION_CLICK_TYPE)
-        filters["cause"] = request.field("cause")
-        filters["include_planned"] = _parse_include_planned(request)
-        matching = replace(waiting, type=filters["type"], within=filters["since"])
-        command_ids = _confirmed_ids(
-            request, matching, filters["cause"], filters["include_planned"]
-        )
-    planned_count = 0
-    if len(requested_ids) != 1:
-        planned_count = waiting.count_in_state(command_ids, WaitState.PLANNED)
-    unchanged_ids = change(command_ids, **filters) if command_ids else []
-    changed_count = len(command_ids) - len(unchanged_ids)
-    # For a single command, the redirect to its own page explains why nothing has changed.
-    if requested_ids and len(command_ids) > 1 and not changed_count and not request.wants_json:
-        reason = explain_failed_cancel_or_reschedule(waiting.find(unchanged_ids[0]))
-        raise RequestError(409, f"Nothing was changed: the first command {reason}.")
-    location = f"/command?id={command_ids[0]}" if len(command_ids) == 1 else "/waiting"
-    warnings = {"planned": planned_count} if planned_count else {}
-    return _ActionResult(location, changed_count, warnings)

@@ -43,7 +43,9 @@ function renderEvent(event) {
   if (event.body?.timestamp) facts.append(new Date(event.body.timestamp).toLocaleString("sv", { timeZone: "UTC" }), " UTC ");
   if (id) {
     const link = createElement("a", "", version === undefined ? id : `${id} v${version}`);
-    link.href = `aggregate?${new URLSearchParams({ type: event.headers["aggregate-type"] ?? "", id })}`;
+    // Only a user who sees bodies may open an aggregate by its id.
+    const query = event.body ? { type: event.headers["aggregate-type"] ?? "", id } : { command: event.headers["causation-id"] ?? "" };
+    link.href = `aggregate?${new URLSearchParams(query)}`;
     facts.append(link);
   }
   item.append(cause, facts);
