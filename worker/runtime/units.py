@@ -11,6 +11,7 @@ _SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
 _DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 _MAX_DURATION_DIGITS = 5
 _ONE_DAY = timedelta(days=1)
+_UTC_SUFFIX = re.compile(r" ?(in )?UTC$", re.IGNORECASE)
 
 # An age, a time of day in UTC, or a date and time.
 PastTime = timedelta | time | datetime
@@ -78,7 +79,10 @@ class _DurationOrTimeParamType(_DurationParamType):
     examples = "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC"
 
     def _parse_time(self, text: str) -> datetime | time:
-        parsed = datetime.fromisoformat(text)
+        without_suffix = _UTC_SUFFIX.sub("", text)
+        parsed = datetime.fromisoformat(without_suffix)
+        if parsed.utcoffset() and without_suffix != text:
+            raise ValueError(text)  # It names two zones.
         if parsed.tzinfo is None:
             return parsed.replace(tzinfo=UTC)
         return parsed.astimezone(UTC)
@@ -90,10 +94,10 @@ class _PastTimeParamType(_DurationOrTimeParamType):
     examples = "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC"
 
     def _parse_time(self, text: str) -> datetime | time:
-        match = re.fullmatch(r"(\d\d?):(\d\d)", text)
+        match = re.fullmatch(r"(\d\d?):(\d\d)(?::(\d\d))?", _UTC_SUFFIX.sub("", text))
         if not match:
             return super()._parse_time(text)
-        return time(int(match[1]), int(match[2]))
+        return time(int(match[1]), int(match[2]), int(match[3] or 0))
 
 
 DURATION_CLICK_TYPE = _DurationParamType()
