@@ -225,6 +225,16 @@ class Database(AbstractContextManager["Database"]):
             self.dispose()
             sa.event.listen(self.engine, "connect", _avoid_sorting)
 
+    def replace_ended_sessions(self) -> None:
+        """Test each pooled connection before its use, as a pool with `read_only` does.
+
+        This costs a round trip, and is for a process that writes rarely and does not retry. No
+        statement is repeated: a session that ends during its use still raises an error.
+        """
+        if self.is_postgresql:
+            # First, because the measurement of the clock already uses the connection.
+            sa.event.listen(self.engine, "checkout", self._refuse_ended_session, insert=True)
+
     @contextmanager
     def reading_until_deadline(self) -> Iterator[sa.Connection]:
         """Yield a connection for long queries, which SQLite too ends with a `StatementTimeout`."""
@@ -324,6 +334,13 @@ class Database(AbstractContextManager["Database"]):
             connection.configure(_MAKE_SESSION_READ_ONLY)
         else:
             connection.execute("PRAGMA query_only = ON")
+
+    def _refuse_ended_session(self, connection: Any, record: object, proxy: object) -> None:
+        try:
+            self.engine.dialect.do_ping(connection)
+        except psycopg.Error as error:
+            # The pool answers this error with a new connection.
+            raise sa.exc.DisconnectionError(str(error)) from error
 
     def _sync_clock_if_due(self, connection: Any, record: object, proxy: object) -> None:
         if monotonic() - self._clock_synced_at > _CLOCK_SYNC_INTERVAL_SECONDS:

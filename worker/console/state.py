@@ -61,6 +61,7 @@ class ConsoleState:
         self.component_name = settings.component_name
         self.create_component = partial(compose, settings, aggregates)
         self.component = self.create_component()
+        self.component.database.replace_ended_sessions()
         self.authenticator = Authenticator(console)
         self._query_timeout = min(PAGE_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
         self.read_database = settings.open_database(
