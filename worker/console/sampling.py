@@ -130,7 +130,7 @@ class MetricsSampler(Thread):
         settings = self._settings
         sources = self._broker_probe.sources
         if status := report.subscription_status:
-            findings = check_subscriptions(status, report.processes, settings, sources)
+            findings = check_subscriptions(status, report.processes or (), settings, sources)
             report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
         findings = check_foreign_queues(report.foreign_queues, report.processes, settings, sources)
         report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)

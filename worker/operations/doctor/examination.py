@@ -105,7 +105,7 @@ def examine(settings: Settings) -> DoctorReport:
         report.add_findings(DATABASE_CHECK_SUBJECT, run_database_checks(settings, reader, report))
     if report.subscription_status:
         findings = check_subscriptions(
-            report.subscription_status, report.processes, settings, sources
+            report.subscription_status, report.processes or (), settings, sources
         )
         report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
     findings = check_foreign_queues(report.foreign_queues, report.processes, settings, sources)

@@ -68,14 +68,20 @@ def _read_queue(
 
 def check_foreign_queues(
     statuses: Sequence[ForeignQueueStatus],
-    processes: Sequence[ProcessStatus],
+    processes: Sequence[ProcessStatus] | None,
     settings: Settings,
     sources: ForeignSources,
 ) -> FindingIterator:
-    """Check that each foreign queue is read, and loses nothing that a consumer gives back."""
+    """Check that each foreign queue is read, and loses nothing that a consumer gives back.
+
+    `processes` is None if the database, which has their reports, cannot be read.
+    """
     for status in statuses:
-        state = _judge_state(status, processes)
-        findings = [_explain_state(status.queue, state, settings, sources)]
+        state = _judge_state(status, processes or ())
+        if processes is None and state == ForeignQueueState.STANDBY and status.queue.consumers:
+            findings = [_explain_unknown_reader(status.queue)]
+        else:
+            findings = [_explain_state(status.queue, state, settings, sources)]
         if status.queue.exists is not False:
             findings += _warn_of_risks(status, state, settings)
         for each in findings:
@@ -94,6 +100,16 @@ def _judge_state(status: ForeignQueueStatus, processes: Sequence[ProcessStatus])
                 if report.name == status.queue.declaration.name:
                     return report.state
     return ForeignQueueState.STANDBY
+
+
+def _explain_unknown_reader(queue: DeclarationStatus) -> CheckFinding:
+    name = queue.declaration.name
+    return TOPOLOGY_CHECK_SUBJECT.unknown(
+        "foreign-queue-unchecked",
+        f"Cannot check who reads the foreign queue {name!r}. Our consumers record that in the"
+        f" database. Messages that are ready: {queue.messages:,}.",
+        f"Fix the database problem, then run the doctor again to check {name!r}.",
+    )
 
 
 def _explain_state(

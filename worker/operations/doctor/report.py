@@ -26,6 +26,31 @@ from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logs.logger import log
 from worker.runtime.units import format_count_with_noun
 
+# The problems that cause others. Each group can cause those below it, and any that is not listed.
+CAUSES_DEEPEST_FIRST = (
+    {
+        "invalid-setting",
+        "invalid-definition",
+        "broker-unavailable",
+        "broker-alarm",
+        "broker-nodes-down",
+        "broker-too-old",
+        "database-unavailable",
+        "database-timeout",
+        "database-slow",
+        "database-unsuitable",
+        "schema-behind",
+        "migration-missing",
+        "standby-missing",
+        "writes-refused",
+    },
+    {"permission-missing", "topic-permission-missing", "incoming-privileges-missing"},
+    {"queue-missing", "dead-letter-queue-missing", "exchange-missing", "wrong-arguments"},
+    {"handler-hangs", "consumer-locked", "consumer-stalled", "consumer-unresponsive"},
+    {"takeover-pending"},
+    {"no-consumer", "no-relay", "relay-blocked"},
+)
+
 
 class DoctorReport:
     """Collects the check results of one run of `worker doctor`.
@@ -37,7 +62,7 @@ class DoctorReport:
         subscription_status: The same for the queue of subscriptions and its exchanges.
         foreign_queues: The status of each foreign queue, if the broker could be asked.
         missing_bindings: The bindings of the queue of subscriptions that are known not to exist.
-        processes: The component's processes; empty if the database could not be read.
+        processes: The component's processes; None if the database could not be read.
     """
 
     def __init__(self) -> None:
@@ -49,11 +74,11 @@ class DoctorReport:
         self.subscription_status: SubscriptionStatus | None = None
         self.foreign_queues: list[ForeignQueueStatus] = []
         self.missing_bindings: list[Binding] = []
-        self.processes: list[ProcessStatus] = []
+        self.processes: list[ProcessStatus] | None = None
 
     @property
     def findings(self) -> list[CheckFinding]:
-        """The check results, worst first: by severity, then affected commands, then subject."""
+        """The check results, worst first. Of equally severe ones, causes precede their symptoms."""
         shown = [
             finding
             for finding in self._findings
@@ -126,13 +151,19 @@ def summarize(findings: Iterable[CheckFinding]) -> str:
     return f"{', '.join(parts)}."
 
 
-def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
+def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int, int]:
     """Return the sort key that puts the most severe `doctor` check result first."""
     return (
         FINDING_STATES_WORST_FIRST.index(finding.state),
+        _rank_as_cause(finding.code),
         -finding.affected_commands,
         CHECK_SUBJECTS_IN_REPORT_ORDER.index(finding.subject),
     )
+
+
+def _rank_as_cause(code: str) -> int:
+    ranks = (rank for rank, codes in enumerate(CAUSES_DEEPEST_FIRST) if code in codes)
+    return next(ranks, len(CAUSES_DEEPEST_FIRST))
 
 
 def _explain_aborted_check(subject: CheckSubject, error: Exception) -> CheckFinding:

@@ -164,9 +164,9 @@ def _count_reported_unacknowledged(work: WorkStatus) -> int:
 
 
 def _count_affected_commands(work: WorkStatus, queue: QueueStatus | None) -> int:
-    """Count all unfinished commands, plus one so that a cause sorts before its effects."""
+    """Count all unfinished commands."""
     ready = queue.ready if queue else 0
-    return 1 + ready + _count_reported_unacknowledged(work) + work.retries
+    return ready + _count_reported_unacknowledged(work) + work.retries
 
 
 def describe_lock_holders(work: WorkStatus) -> str:
