@@ -29,6 +29,7 @@ from persistence.inbox.status import (
 )
 from persistence.incoming.status import MisaddressedCommand, find_misaddressed, read_incoming_status
 from persistence.operations.lock_holders import LockHolder, find_lock_holders
+from persistence.outbox.publications import ExchangeBacklog, read_exchange_backlogs
 from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
 from persistence.outbox.routes import ReturnedEvents, read_routes_with_returns, sum_up_returns
 from persistence.processes.releases import RunningRelease, read_running_releases
@@ -132,6 +133,8 @@ class WorkStatus(Backlog):
         blocked: The number of commands that wait behind the failing ones.
         releases: The releases of the running consumers. Read only if commands are failing.
         failing_since: When the oldest failing command began to wait.
+        publications: The unsent publications of each exchange that has any. A `Backlog` lacks them,
+            so that a scrape of a component without publications does not read their table.
     """
 
     causes: list[DeadLetterGroup]
@@ -149,6 +152,12 @@ class WorkStatus(Backlog):
     blocked: int
     releases: Sequence[RunningRelease]
     failing_since: datetime | None
+    publications: Sequence[ExchangeBacklog]
+
+    @property
+    def publication_count(self) -> int:
+        """The number of unsent publications for all exchanges."""
+        return sum(backlog.count for backlog in self.publications)
 
     @property
     def waiting_by_state(self) -> Counter[WaitState]:
@@ -157,11 +166,14 @@ class WorkStatus(Backlog):
 
     @property
     def blocked_relays(self) -> list[ProcessStatus]:
-        """The relays whose trouble keeps events from being published; none if one is healthy."""
+        """The relays whose trouble keeps messages from being sent; none if one is healthy."""
         relays = [process for process in self.processes if process.role == ROLE_RELAY]
         if any(relay.is_active and not relay.trouble for relay in relays):
             return []
-        is_outbox_stuck = self.relay_works and (self.oldest_event or 0) > STATUS_OVERDUE_SECONDS
+        # An obstacle at an exchange is no fault of the relay.
+        ages = [backlog.age for backlog in self.publications if backlog.obstacle is None]
+        longest_wait = max([self.oldest_event or 0, *ages])
+        is_outbox_stuck = self.relay_works and longest_wait > STATUS_OVERDUE_SECONDS
         blocked = []
         for relay in relays:
             if relay.trouble is None:
@@ -258,6 +270,7 @@ def read_work_status(
         locked=wait_lists,
         holders=find_lock_holders(database, wait_lists),
         relay_works=is_relay_lock_held(database, component_name),
+        publications=read_exchange_backlogs(database, component_name),
     )
 
 

@@ -1,6 +1,7 @@
 """Publications are stored until the relay has published and deleted them."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 from typing import Any, NamedTuple
@@ -15,7 +16,9 @@ from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, translate_driver_errors
 from persistence.engine.queries import (
     ColumnInListCondition,
+    count_parameters,
     limit_hidden_from_planner,
+    select_counted_rows,
     select_filtered_by_component,
     select_size_limited_first_page,
 )
@@ -201,6 +204,36 @@ def read_oldest_publications(database: Database, component_name: str) -> list[Ol
         found.append(OldestPublication(exchange, max(0.0, age), obstacle))
         query = first.where(_columns.exchange > exchange)
     return found
+
+
+@dataclass(frozen=True)
+class ExchangeBacklog:
+    """The unsent publications of one exchange. The field names are keys of the console's JSON API.
+
+    Attributes:
+        exchange: The name of the exchange.
+        count: Their number, up to `MAX_COUNTED_ROWS`.
+        age: The age of the oldest, in seconds.
+        obstacle: Why the relay cannot send them, if it has found a reason.
+    """
+
+    exchange: str
+    count: int
+    age: float
+    obstacle: str | None
+
+
+def read_exchange_backlogs(database: Database, component_name: str) -> list[ExchangeBacklog]:
+    """Count the unsent publications of each exchange that has any."""
+    rows = select_counted_rows(outbox_publications, _columns.id).where(_IS_ABOVE_MARK)
+    query = sa.select(sa.func.count()).select_from(rows.subquery())
+    backlogs = []
+    for oldest in read_oldest_publications(database, component_name):
+        parameters = count_parameters(component_name) | {"name": oldest.exchange, "mark": 0}
+        ((count,),) = database.read(query, parameters)
+        if count:  # The relay may have sent them meanwhile.
+            backlogs.append(ExchangeBacklog(oldest.exchange, count, oldest.age, oldest.obstacle))
+    return backlogs
 
 
 class UnsentPublications:

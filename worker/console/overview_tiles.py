@@ -40,6 +40,7 @@ _STANDSTILL_CODES = (*_STALL_CODES, "no-consumer", "queue-missing", "broker-unav
 CODES_BY_TITLE = {
     "Commands per second": (*_STANDSTILL_CODES, "commands-failing"),
     "Oldest unsent event": ("events-late",),
+    "Oldest unsent publication": ("publication*",),
     "Retrying or blocked": ("commands-overdue", "commands-failing", "commands-locked"),
     "Dead letters": ("dead-letters", "dead-letter-cause"),
     "Tasks": ("*task*",),
@@ -96,6 +97,8 @@ def build_figures(sample: MetricsSample, findings: Findings, component: Componen
         ]
     else:
         tiles = [Tile(title, UNKNOWN, _DATABASE_UNREADABLE) for title in _BACKLOG_TITLES]
+    if component.definition.relayed_exchanges or (work and work.publications):
+        tiles.append(_publication_tile(work))
     if component.handler_by_task or (work and work.tasks):
         tiles.append(_task_tile(work))
     if component.definition.subscriptions:
@@ -139,8 +142,18 @@ def _rate_tile(rates: Mapping[str, float]) -> Tile:
 def _outbox_tile(work: WorkStatus) -> Tile:
     age = work.oldest_event
     value = "none" if age is None else format_duration(max(0.0, age))
-    detail = f"Messages in the outbox: {_format_count(work.outbox)}."
+    detail = f"Events and replies in the outbox: {_format_count(work.outbox)}."
     return Tile("Oldest unsent event", value, detail)
+
+
+def _publication_tile(work: WorkStatus | None) -> Tile:
+    title = "Oldest unsent publication"
+    if work is None:
+        return Tile(title, UNKNOWN, _DATABASE_UNREADABLE)
+    ages = [backlog.age for backlog in work.publications]
+    value = format_duration(max(ages)) if ages else "none"
+    detail = f"Publications in the outbox: {_format_count(work.publication_count)}."
+    return Tile(title, value, detail)
 
 
 def _waiting_tile(work: WorkStatus, oldest_seconds: float | None) -> Tile:

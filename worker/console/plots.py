@@ -31,15 +31,23 @@ def build_plots(
         result: _commands_per_second_series(points, result) for result in PLOTTED_COMMAND_RESULTS
     }
     # Samples from before the console's start have no `work`.
+    works = [point.work if point else None for point in points]
     backlog: dict[str, PlotSeries] = {
         "ready": [point.queued if point else None for point in points],
         "unacknowledged": [_count_unacknowledged(point) if point else None for point in points],
-        "waiting": [point.work.retries if point and point.work else None for point in points],
-        "outbox": [point.work.outbox if point and point.work else None for point in points],
+        "waiting": [work.retries if work else None for work in works],
+        "outbox": [work.outbox if work else None for work in works],
     }
-    tasks = [_count_tasks(point.work) if point and point.work else None for point in points]
+    tasks = [_count_tasks(work) if work else None for work in works]
     if has_tasks or any(tasks):
         backlog["tasks"] = tasks
+    # Many components have none of this work, so each line appears only when there is some.
+    rare_lines: dict[str, PlotSeries] = {
+        "publications": [work.publication_count if work else None for work in works],
+        "incoming": [work.incoming if work else None for work in works],
+        "subscribed": [point.queued_events if point else None for point in points],
+    }
+    backlog |= {name: series for name, series in rare_lines.items() if any(series)}
     return [
         _build_plot("Commands per second", rates),
         _build_plot("Backlog", backlog),

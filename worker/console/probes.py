@@ -80,9 +80,9 @@ class DatabaseProbe:
                 subscriptions = self._component.definition.subscriptions
                 event_findings = check_ignored_events(self._database, name, subscriptions)
                 report.add_findings(BACKLOG_CHECK_SUBJECT, event_findings)
-                if exchanges := self._component.definition.relayed_exchanges:
-                    late = check_publications(self._database, name, exchanges)
-                    report.add_findings(BACKLOG_CHECK_SUBJECT, late)
+                exchanges = self._component.definition.relayed_exchanges
+                publication_findings = check_publications(work.publications, exchanges)
+                report.add_findings(BACKLOG_CHECK_SUBJECT, publication_findings)
             sample.oldest_waiting = read_longest_wait_seconds(self._database, name)
             sample.rates = {result: count / interval for result, count in result_counts.items()}
             report.processes = work.processes

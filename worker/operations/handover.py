@@ -14,6 +14,7 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reports.reader import WaitingCommands
 from worker.definition.schedule import Schedule
+from worker.operations.doctor.publications import is_held_up
 from worker.operations.failure_summary import (
     describe_failing_commands,
     describe_failing_tasks,
@@ -52,6 +53,7 @@ def list_incidents(
 
     incidents += _failing_command_incidents(work, WaitingCommands(database, component_name))
     incidents += _failing_task_incidents(work)
+    incidents += _waiting_publication_incidents(work)
     incidents += _unbound_exchange_incidents(recent_processes)
 
     audit_log = AuditLogReader(database, component_name, since=since)
@@ -130,6 +132,16 @@ def _failing_task_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
             page=f"{page_of_type(tasks.type)}&failed=1",
             reason=first_line_of_error(tasks.error or ""),
         )
+
+
+def _waiting_publication_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
+    """Yield an entry for each exchange whose publications are held up now, since whenever."""
+    for backlog in filter(is_held_up, work.publications):
+        counted = format_count_with_noun(backlog.count, "publication")
+        verb = "is" if backlog.count == 1 else "are"
+        description = f"{counted} for the exchange {backlog.exchange!r} {verb} not sent yet."
+        began_at = work.at - timedelta(seconds=backlog.age)
+        yield HandoverIncident(began_at, "waiting publications", description, "/doctor")
 
 
 def _dead_letter_group_to_incident(

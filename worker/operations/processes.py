@@ -136,6 +136,8 @@ class HandoverIncident(NamedTuple):
     - `action`: An operator has acted.
     - `failing commands`, `failing tasks`: These wait for a retry now, even if they first failed
       before the period.
+    - `waiting publications`: Those of one exchange have waited for over a minute, or the relay
+      cannot send them, even if that began before the period.
     - `missing exchange`: The active consumer cannot bind to a subscribed exchange now. With
       `DECLARE=false`, only `doctor` reports this.
     - `schedule`: This is the next run of a schedule.

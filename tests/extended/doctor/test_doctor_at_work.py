@@ -26,7 +26,7 @@ def test_all_is_well_while_it_works_and_a_missing_relay_is_not(system):
     wait_for(lambda: system.count("outbox") == 1, "the event in the outbox")
     without_relay = doctor(system)
     assert without_relay.returncode == 1
-    assert "No relay is active. Messages in the outbox: 1." in without_relay.stdout
+    assert "No relay is active. Events and replies in the outbox: 1." in without_relay.stdout
     relay = system.start("relay")
     relay.wait_for_log("relaying")
     wait_for(lambda: system.count("outbox") == 0, "the event published")

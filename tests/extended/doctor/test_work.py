@@ -220,7 +220,7 @@ CUT_OFF = replace(RELAY, is_active=False, spans=[StatePeriod("without the broker
             [replace(RELAY, silent=9)],
             True,
             "relay-blocked",
-            "has been unresponsive for 9 s. Messages in the outbox: 2.",
+            "has been unresponsive for 9 s. Events and replies in the outbox: 2.",
         ),
         ([replace(RELAY, silent=9)], False, "no-relay", "outbox: 2."),
     ],

@@ -57,8 +57,8 @@ handover = lazy_cli_command(
     help="""Summarize recent incidents for the next person on call.
 
     Lists causes on hold, outages, starts, stops and crashes of processes, failing commands and
-    tasks, missing exchanges, causes of dead letters, the actions of operators, and the next run of
-    each schedule.
+    tasks, waiting publications, missing exchanges, causes of dead letters, the actions of
+    operators, and the next run of each schedule.
     """,
     params=[
         Option(

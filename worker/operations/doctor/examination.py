@@ -164,8 +164,7 @@ def run_database_checks(
             yield from check_schedule(status)
         subscriptions = component.definition.subscriptions
         yield from check_ignored_events(reader, settings.component_name, subscriptions)
-        exchanges = component.definition.relayed_exchanges
-        yield from check_publications(reader, settings.component_name, exchanges)
+        yield from check_publications(work.publications, component.definition.relayed_exchanges)
     else:
         yield BACKLOG_CHECK_SUBJECT.unknown(
             "component-unchecked",

@@ -97,7 +97,9 @@ def describe_process_problem(process: ProcessStatus) -> str:
 
 def check_outbox_relay(work: WorkStatus) -> CheckFinding:
     """Check that a relay is running and able to publish the messages of the outbox."""
-    backlog = f" Messages in the outbox: {work.outbox:,}." if work.outbox else ""
+    backlog = f" Events and replies in the outbox: {work.outbox:,}." if work.outbox else ""
+    if work.publications:
+        backlog += f" Publications in the outbox: {work.publication_count:,}."
     if blocked := work.blocked_relays:
         trouble = blocked[0].trouble
         has_alarm = trouble and trouble.state is ProcessState.BROKER_ALARM

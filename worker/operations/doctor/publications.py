@@ -4,8 +4,7 @@ import shlex
 from collections.abc import Collection, Sequence
 
 from persistence.config.project import cli_program_name
-from persistence.engine.database import Database
-from persistence.outbox.publications import Obstacle, OldestPublication, read_oldest_publications
+from persistence.outbox.publications import ExchangeBacklog, Obstacle
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_exchange
 from worker.amqp.topology import inspect_declaration
@@ -51,38 +50,42 @@ def check_publication_exchanges(broker: Broker, names: Sequence[str]) -> Finding
 
 
 def check_publications(
-    database: Database, component_name: str, listed: Collection[str]
+    backlogs: Sequence[ExchangeBacklog], listed: Collection[str]
 ) -> FindingIterator:
     """Report stuck or late publications, also for exchanges outside PUBLICATION_EXCHANGES."""
-    oldest = read_oldest_publications(database, component_name)
-    problems = [finding for each in oldest if (finding := _judge(each, listed))]
+    problems = [finding for each in backlogs if (finding := _judge(each, listed))]
     yield from problems
     if listed and not problems:
-        summary = "Publications wait, but none is late." if oldest else "No publication waits."
+        summary = "Publications wait, but none is late." if backlogs else "No publication waits."
         yield BACKLOG_CHECK_SUBJECT.ok("publications-on-time", summary)
 
 
-def _judge(oldest: OldestPublication, listed: Collection[str]) -> CheckFinding | None:
-    subject = f"Publications for the exchange {oldest.exchange!r}"
-    age = f"The oldest has waited for {format_duration(oldest.age)}."
-    set_aside = f"{cli_program_name()} set-aside {shlex.quote(oldest.exchange)}"
+def is_held_up(backlog: ExchangeBacklog) -> bool:
+    """Tell whether the publications of an exchange are late, or have met an obstacle."""
+    return backlog.obstacle is not None or backlog.age > MAX_DELAY_SECONDS
+
+
+def _judge(backlog: ExchangeBacklog, listed: Collection[str]) -> CheckFinding | None:
+    subject = f"Publications for the exchange {backlog.exchange!r}"
+    facts = f"Unsent: {backlog.count:,}. The oldest has waited for {format_duration(backlog.age)}."
+    set_aside = f"{cli_program_name()} set-aside {shlex.quote(backlog.exchange)}"
     last_resort = f"If nobody needs them, `{set_aside}` turns them into dead letters."
-    if oldest.exchange not in listed:
+    if backlog.exchange not in listed:
         return BACKLOG_CHECK_SUBJECT.wrong(
             "publications-unlisted",
-            f"{subject} are not sent. This release lacks it in PUBLICATION_EXCHANGES. {age}",
+            f"{subject} are not sent. This release lacks it in PUBLICATION_EXCHANGES. {facts}",
             f"Run a release that lists it until they are sent. {last_resort}",
         )
-    if oldest.obstacle is None and oldest.age <= MAX_DELAY_SECONDS:
+    if not is_held_up(backlog):
         return None
-    if oldest.obstacle not in _CAUSE_AND_REMEDY_BY_OBSTACLE:
+    if backlog.obstacle not in _CAUSE_AND_REMEDY_BY_OBSTACLE:
         return BACKLOG_CHECK_SUBJECT.wrong(
             "publications-late",
-            f"{subject} wait. No relay has found a fault with this exchange. {age}",
+            f"{subject} wait. No relay has found a fault with this exchange. {facts}",
             "Check that a relay is active, that RabbitMQ has no alarm, and that the relay's release"
             " lists this exchange. Then read its log.",
         )
-    cause, remedy = _CAUSE_AND_REMEDY_BY_OBSTACLE[oldest.obstacle]
+    cause, remedy = _CAUSE_AND_REMEDY_BY_OBSTACLE[backlog.obstacle]
     return BACKLOG_CHECK_SUBJECT.wrong(
-        "publications-late", f"{subject} wait. {cause} {age}", f"{remedy} {last_resort}"
+        "publications-late", f"{subject} wait. {cause} {facts}", f"{remedy} {last_resort}"
     )

@@ -94,7 +94,7 @@ def _build_returned_events_warning(returned: ReturnedEvents) -> CheckFinding:
 
 
 def _check_outbox_delay(work: WorkStatus) -> CheckFinding:
-    summary = f"Messages in the outbox: {work.outbox:,}."
+    summary = f"Events and replies in the outbox: {work.outbox:,}."
     if not work.oldest_event or work.oldest_event <= MAX_DELAY_SECONDS:
         return BACKLOG_CHECK_SUBJECT.ok("events-on-time", summary)
     return BACKLOG_CHECK_SUBJECT.wrong(

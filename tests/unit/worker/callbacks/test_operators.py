@@ -6,6 +6,7 @@ import json
 import pytest
 from sqlalchemy import insert
 
+from persistence.outbox.publications import read_exchange_backlogs
 from persistence.tables import outbox_publications, retries
 from tests.sample import with_callback
 from tests.support.callbacks import Account
@@ -131,7 +132,7 @@ def test_the_console_shows_its_messages(consumer):
 def test_the_doctor_and_the_catalogue_know_its_queues(consumer):
     consumer.run(b'{"account": 1, "cents": 5}')
     listed = consumer.component.definition.relayed_exchanges
-    (finding,) = check_publications(consumer.database, "tests", listed)
+    (finding,) = check_publications(read_exchange_backlogs(consumer.database, "tests"), listed)
     assert finding.code == "publications-on-time"
     assert with_callback.QUEUE in succeeding("catalog")
     succeeding("set-aside", "amq.default", "--yes")
