@@ -66,8 +66,9 @@ class DatabaseProbe:
         """
         name = self._settings.component_name
         try:
-            result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
+            # First, because a query of a table that is not migrated fails as in an outage.
             report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
+            result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
             work = read_work_status(self._database, name, self._find_aggregate)
             findings = check_processes_and_backlogs(
                 work, report.queue_status, self._database, self._settings
