@@ -297,7 +297,8 @@ def _describe_lock(period: _Period, locked_since: datetime | None) -> HandoverIn
     has_ended = locked_since is None or period.ended_at < locked_since - _TOLERANCE
     state = f"ended at {_format_time(period.ended_at)}" if has_ended else "still blocked"
     description = f"Commands had to wait for a lock for {duration}; {state}"
-    return HandoverIncident(period.began_at, "outage", description, "/waiting#locks")
+    page = "/waiting" if has_ended else "/waiting#locks"
+    return HandoverIncident(period.began_at, "outage", description, page)
 
 
 def _format_time(time: datetime) -> str:

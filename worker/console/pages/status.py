@@ -16,7 +16,13 @@ from worker.console.samples import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLO
 from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
 from worker.operations import handover, processes
 from worker.operations.doctor import examine
-from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
+from worker.operations.doctor.findings import (
+    FINDING_OK,
+    FINDING_WRONG,
+    PASSED_SUBSCRIPTION_CODES,
+    PROCESSES_CHECK_SUBJECT,
+    SUBSCRIPTIONS_PAGE,
+)
 from worker.operations.doctor.report import summarize
 from worker.runtime.units import PAST_TIME_CLICK_TYPE, format_duration, resolve_past_time
 
@@ -101,7 +107,12 @@ def show_doctor_report(request: ConsoleRequest) -> Response:
     report = examine(request.app_state.settings)
     findings = [request.redactor.redact_finding(finding) for finding in report.findings]
     summary = summarize(report.findings) if request.wants_json else report.summary
-    return request.render("doctor.html", {"summary": summary, "findings": findings})
+    return request.render(
+        "doctor.html",
+        {"summary": summary, "findings": findings},
+        subscriptions_page=SUBSCRIPTIONS_PAGE,
+        subscription_codes=PASSED_SUBSCRIPTION_CODES,
+    )
 
 
 def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:

@@ -20,6 +20,8 @@ _HEADLINE = re.compile(r"""(?>(?<!\w)'[^']*'|"[^"]*"|.)*?\.(?=\s|$)""", re.DOTAL
 MAX_DELAY_SECONDS = 60
 
 SUBSCRIPTIONS_PAGE = "/doctor#subscriptions"
+# That part of the page shows these checks if they have passed.
+PASSED_SUBSCRIPTION_CODES = ("bindings-exist", "events-ready", "foreign-queue-read")
 
 
 class CheckFinding(NamedTuple):
