@@ -66,8 +66,9 @@ class DatabaseProbe:
         """
         name = self._settings.component_name
         try:
-            result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
+            # First, because a query of a table that is not migrated fails as in an outage.
             report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
+            result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
             work = read_work_status(self._database, name, self._find_aggregate)
             findings = check_processes_and_backlogs(
                 work, report.queue_status, self._database, self._settings
@@ -80,9 +81,9 @@ class DatabaseProbe:
                 subscriptions = self._component.definition.subscriptions
                 event_findings = check_ignored_events(self._database, name, subscriptions)
                 report.add_findings(BACKLOG_CHECK_SUBJECT, event_findings)
-                if exchanges := self._component.definition.relayed_exchanges:
-                    late = check_publications(self._database, name, exchanges)
-                    report.add_findings(BACKLOG_CHECK_SUBJECT, late)
+                exchanges = self._component.definition.relayed_exchanges
+                publication_findings = check_publications(work.publications, exchanges)
+                report.add_findings(BACKLOG_CHECK_SUBJECT, publication_findings)
             sample.oldest_waiting = read_longest_wait_seconds(self._database, name)
             sample.rates = {result: count / interval for result, count in result_counts.items()}
             report.processes = work.processes

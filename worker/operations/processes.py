@@ -136,6 +136,8 @@ class HandoverIncident(NamedTuple):
     - `action`: An operator has acted.
     - `failing commands`, `failing tasks`: These wait for a retry now, even if they first failed
       before the period.
+    - `waiting publications`: Those of one exchange have waited for over a minute, or the relay
+      cannot send them, even if that began before the period.
     - `missing exchange`: The active consumer cannot bind to a subscribed exchange now. With
       `DECLARE=false`, only `doctor` reports this.
     - `schedule`: This is the next run of a schedule.
@@ -295,7 +297,8 @@ def _describe_lock(period: _Period, locked_since: datetime | None) -> HandoverIn
     has_ended = locked_since is None or period.ended_at < locked_since - _TOLERANCE
     state = f"ended at {_format_time(period.ended_at)}" if has_ended else "still blocked"
     description = f"Commands had to wait for a lock for {duration}; {state}"
-    return HandoverIncident(period.began_at, "outage", description, "/waiting#locks")
+    page = "/waiting" if has_ended else "/waiting#locks"
+    return HandoverIncident(period.began_at, "outage", description, page)
 
 
 def _format_time(time: datetime) -> str:
