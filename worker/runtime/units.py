@@ -76,7 +76,7 @@ class _DurationOrTimeParamType(_DurationParamType):
     """A Click parameter type for a duration or an ISO 8601 time, which is in UTC by default."""
 
     name = "TIME"
-    examples = "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC"
+    examples = "90s, 30m, 1h, 7d, or YYYY-MM-DDTHH:MM in UTC"
 
     def _parse_time(self, text: str) -> datetime | time:
         without_suffix = _UTC_SUFFIX.sub("", text)
