@@ -10,7 +10,7 @@ from time import monotonic
 from typing import NamedTuple
 
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import ConsoleAccessToken, read_tokens_file
+from worker.console.tokens import ConsoleAccessToken, parse_tokens_file
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
@@ -109,7 +109,7 @@ class Authenticator:
         return self._settings.tokens + self._file_tokens
 
     def _reload_tokens_file_if_changed(self) -> None:
-        """Reload the access tokens file if it changed. If it is invalid, drop all its tokens."""
+        """Reload the access tokens file if it changed. An invalid line loses only its own token."""
         path = self._settings.tokens_file
         if not path:
             return
@@ -117,11 +117,14 @@ class Authenticator:
         if version == self._file_version:
             return
         try:
-            self._file_tokens = read_tokens_file(path)
-            log.info("loaded the tokens file", file=path, tokens=len(self._file_tokens))
+            self._file_tokens, line_errors = parse_tokens_file(path)
         except SettingsError as error:
             self._file_tokens = ()
             log.error("cannot load the tokens file; its tokens are refused", error=str(error))
+        else:
+            log.info("loaded the tokens file", file=path, tokens=len(self._file_tokens))
+            for line_error in line_errors:
+                log.error("a line of the tokens file is invalid, and is ignored", error=line_error)
         self._file_version = version
         if version.mode & S_IROTH:
             log.warning("the tokens file is readable by other users", file=path)

@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 from json import detect_encoding
 from pathlib import Path
 from secrets import token_urlsafe
+from typing import NamedTuple
 
 from persistence.config.masking import register_secret_for_masking
 from worker.runtime.exceptions import SettingsError
@@ -17,6 +18,9 @@ TOKEN_SECRET_RULES_TEXT = (
     f"at least {MIN_SECRET_CHARACTERS} characters, all of which HTTP headers can carry"
     " (Latin-1, preferably ASCII)"
 )
+# `splitlines` would also break a comment at a form feed or a Unicode separator.
+_LINE_BREAK_PATTERN = re.compile(r"\r\n?|\n")
+_POSITION_OF_SECRET = 2  # among the words of a line. A secret may begin with `#`.
 
 ROLE_READ = "read"  # View the pages, without the content of messages.
 # View and search message bodies, and texts that may quote them.
@@ -55,49 +59,73 @@ def generate_token(name: str) -> ConsoleAccessToken:
     return ConsoleAccessToken(name, ALL_ROLES, secret)
 
 
+class TokensFile(NamedTuple):
+    """The tokens of a file's valid lines, and an error message for each other line."""
+
+    tokens: tuple[ConsoleAccessToken, ...]
+    errors: list[str]
+
+
 def read_tokens_file(path: str) -> tuple[ConsoleAccessToken, ...]:
-    """Read console access tokens from a file with lines `NAME ROLE,ROLE SECRET [EXPIRY]`.
+    """Read console access tokens as `parse_tokens_file` does, but raise at an invalid line too."""
+    tokens, errors = parse_tokens_file(path)
+    if errors:
+        raise SettingsError(errors[0])
+    return tokens
+
+
+def parse_tokens_file(path: str) -> TokensFile:
+    """Read a file with lines `NAME ROLE,ROLE SECRET [EXPIRY] [# COMMENT]`.
 
     The secrets are registered for masking, so that logs never show them.
 
     Raises:
-        SettingsError: The file is unreadable, has an invalid line, or has no token. The message
-            never contains a secret.
+        SettingsError: The file is unreadable, or has no token. The message never contains a secret.
     """
     location = f"CONSOLE_TOKENS_FILE: {path}"
     try:
         data = Path(path).read_bytes()
-        lines = data.decode(detect_encoding(data), "surrogateescape").splitlines()
+        text = data.decode(detect_encoding(data), "surrogateescape")
     except OSError as error:
         raise SettingsError(f"{location}: {error.strerror}.") from error
     except ValueError as error:  # Its message does not quote the file's content.
         raise SettingsError(f"{location}: {error}.") from error
     tokens = []
-    for line_number, line in enumerate(lines, start=1):
-        if not line.strip() or line.lstrip().startswith("#"):
-            continue
+    errors = []
+    for line_number, line in enumerate(_LINE_BREAK_PATTERN.split(text), start=1):
         try:
-            tokens.append(_parse_token_line(line))
+            if words := _words_before_comment(line):
+                tokens.append(_parse_token_line(words))
         except ValueError as error:
-            raise SettingsError(f"{location}: line {line_number}: {error}.") from None
+            errors.append(f"{location}: line {line_number}: {error}.")
     if not tokens:
-        raise SettingsError(
-            f"{location}: the file has no tokens; each line must be NAME ROLE,ROLE TOKEN."
-        )
+        no_tokens = f"{location}: the file has no tokens; each line must be NAME ROLE,ROLE TOKEN."
+        raise SettingsError(errors[0] if errors else no_tokens)
     for token in tokens:
         register_secret_for_masking(token.secret)
-    return tuple(tokens)
+    return TokensFile(tuple(tokens), errors)
 
 
-def _parse_token_line(line: str) -> ConsoleAccessToken:
-    """Parse one line of the tokens file. Raises `ValueError` if it is invalid."""
+def _words_before_comment(line: str) -> list[str]:
+    # Files that were joined may each begin with a byte order mark.
+    words = line.removeprefix("\ufeff").split()
+    for position, word in enumerate(words):
+        if word.startswith("#") and position != _POSITION_OF_SECRET:
+            return words[:position]
+    return words
+
+
+def _parse_token_line(words: list[str]) -> ConsoleAccessToken:
+    """Parse the words of one line of the tokens file. Raises `ValueError` if they are invalid."""
     # The file was decoded with `surrogateescape`, which turns invalid bytes into surrogates.
-    if any("\ud800" <= character <= "\udfff" for character in line):
+    if any("\ud800" <= character <= "\udfff" for character in "".join(words)):
         raise ValueError("the line is not UTF-8")
-    words = line.split()
     if not 3 <= len(words) <= 4:
         raise ValueError("must be NAME ROLE,ROLE TOKEN, optionally followed by an expiry time")
     name, role_list, secret, *expiry = words
+    # This comes first, because the next error would quote a secret that stands in the wrong place.
+    if not VALID_TOKEN_SECRET_PATTERN.match(secret):
+        raise ValueError(f"a token must have {TOKEN_SECRET_RULES_TEXT}")
     roles = frozenset(role_list.split(","))
     unknown_roles = roles - ALL_ROLES
     if unknown_roles:
@@ -105,8 +133,6 @@ def _parse_token_line(line: str) -> ConsoleAccessToken:
         raise ValueError(f"there is no role {min(unknown_roles)}; the roles are {valid_roles}")
     if ROLE_READ in roles:
         roles |= {ROLE_VIEW_CATALOGUE}
-    if not VALID_TOKEN_SECRET_PATTERN.match(secret):
-        raise ValueError(f"a token must have {TOKEN_SECRET_RULES_TEXT}")
     expires_at = _parse_token_expiry_time(expiry[0]) if expiry else None
     return ConsoleAccessToken(name, roles, secret, expires_at)
 
