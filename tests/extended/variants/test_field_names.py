@@ -1,6 +1,5 @@
 """Fields may have any name, in a table and on the wire, or the start names the remedy."""
 
-import json
 import keyword
 import logging
 import re
@@ -121,7 +120,7 @@ def test_the_catalogue_uses_the_wire_names_of_standard_fields(renamed):
     assert '"Request-Id": str(uuid.uuid4())' in programs["Python"]
     assert 'message_id=body["Request-Id"]' in programs["Python"]
     assert 'messageId: body["Request-Id"]' in programs["Node"]
-    assert json.loads(programs["JSON"])["Request-Id"] in programs["curl"]
+    assert """Request-Id\\": \\"'"$command_id"'""" in programs["curl"]
 
 
 def test_a_command_is_drafted_with_the_wire_name_of_its_id(renamed):

@@ -21,7 +21,8 @@ def show_catalogue(request: ConsoleRequest) -> Response:
         return show_catalogue_json(request)
     menu = JINJA_ENVIRONMENT.get_template("menu.html")
     menu_html = menu.render(request=request) if request.has_role(ROLE_READ) else ""
-    html, policy = _render_message_catalogue_html(request.app_state, menu_html)
+    logout = "/logout" if request.user.name and request.session_id else ""
+    html, policy = _render_message_catalogue_html(request.app_state, menu_html, logout)
     return Response(html, media_type="text/html", headers={"Content-Security-Policy": policy})
 
 
@@ -31,10 +32,12 @@ def show_catalogue_json(request: ConsoleRequest) -> Response:
 
 
 @lru_cache(maxsize=8)  # A public catalogue can be requested without a token, at any rate.
-def _render_message_catalogue_html(state: ConsoleState, menu_html: str) -> tuple[str, str]:
+def _render_message_catalogue_html(
+    state: ConsoleState, menu_html: str, logout: str
+) -> tuple[str, str]:
     """Return the catalogue's HTML, and the Content Security Policy that goes with it."""
     home_link = "/" if menu_html else "#main"
-    html = render_catalogue_page(state.catalogue, home_link, menu_html, "/catalogue.json")
+    html = render_catalogue_page(state.catalogue, home_link, menu_html, "/catalogue.json", logout)
     html = add_proxy_prefix_to_links(state.console.path_prefix, html)
     return html, _csp_allowing_inline_code(html)
 

@@ -6,7 +6,7 @@ from typing import Any
 from starlette.responses import RedirectResponse, Response
 
 from worker.console.request import ConsoleRequest
-from worker.console.tokens import ROLE_VIEW_CATALOGUE
+from worker.console.tokens import ROLE_READ, ROLE_VIEW_CATALOGUE, ConsoleAccessToken
 from worker.runtime.logs.logger import log
 
 _SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}
@@ -20,6 +20,7 @@ def log_in(request: ConsoleRequest) -> Response:
     if not _SAME_SITE_REDIRECT_PATH_PATTERN.fullmatch(next_url):
         next_url = "/"
     was_refused = bool(request.field("refused"))
+    user = request.app_state.authenticator.user_for_session(request.session_id)
     status = 200
     if request.method == "POST":
         secret = (request.field("token") or "").strip()
@@ -28,8 +29,8 @@ def log_in(request: ConsoleRequest) -> Response:
             return response
         was_refused = True
         status = 403
-    elif request.app_state.authenticator.user_for_session(request.session_id) and not was_refused:
-        return RedirectResponse(next_url, 303)
+    elif user and not was_refused:
+        return RedirectResponse(_page_after_login(user, next_url), 303)
     # After a link from another site, a browser withholds the strict session cookie. The page then
     # reloads itself, so that an existing session is recognised.
     is_cross_site = request.headers.get("sec-fetch-site") == "cross-site"
@@ -61,11 +62,9 @@ def log_in_and_redirect(request: ConsoleRequest, secret: str, next_url: str) -> 
         return None
     authenticator.end_session(request.session_id)
     log.info("logged in", visitor=user.name, address=request.client_address)
-    if user.roles == {ROLE_VIEW_CATALOGUE}:
-        next_url = "/catalogue"  # The only page that this user may see.
     origin_scheme = request.headers.get("origin", "").partition(":")[0]
     uses_https = "https" in (request.url.scheme, origin_scheme, settings.public_url.scheme)
-    response = RedirectResponse(next_url, 303)
+    response = RedirectResponse(_page_after_login(user, next_url), 303)
     response.set_cookie(
         settings.cookie_name,
         authenticator.start_session(secret),
@@ -74,3 +73,8 @@ def log_in_and_redirect(request: ConsoleRequest, secret: str, next_url: str) -> 
         **_SESSION_COOKIE_OPTIONS,
     )
     return response
+
+
+def _page_after_login(user: ConsoleAccessToken, next_url: str) -> str:
+    sees_only_catalogue = ROLE_VIEW_CATALOGUE in user.roles and ROLE_READ not in user.roles
+    return "/catalogue" if sees_only_catalogue else next_url

@@ -6,6 +6,7 @@ from functools import partial
 from json import dumps
 from shlex import quote
 from typing import Any
+from uuid import uuid4
 
 from jinja2 import Environment, PackageLoader, StrictUndefined, select_autoescape
 
@@ -36,7 +37,7 @@ def create_template_environment(package: str, *filters: Callable[..., Any]) -> E
 
 
 def render_catalogue_page(
-    document: JsonObject, home: str = "#main", menu: str = "", address: str = ""
+    document: JsonObject, home: str = "#main", menu: str = "", address: str = "", logout: str = ""
 ) -> str:
     """Render the message catalogue as an HTML page without external resources.
 
@@ -45,6 +46,7 @@ def render_catalogue_page(
         home: The URL to which the name of the component links.
         menu: HTML to show at the top of the page. It is not escaped.
         address: The URL for downloading the document. By default, it is embedded in the page.
+        logout: The URL to which the button "Log out" posts. By default, there is no such button.
     """
     if not address:
         encoded = b64encode(json_text(document, indent=2).encode()).decode()
@@ -56,6 +58,7 @@ def render_catalogue_page(
         subscribing=generate_subscriber_code_examples(document),
         subscriptions=subscription_channels(document["channels"]),
         address=address,
+        logout=logout,
     )
 
 
@@ -85,7 +88,7 @@ def generate_publisher_code_examples(
     body: JsonObject,
     url: str = "amqp://guest:guest@localhost:5672",
 ) -> dict[str, str]:
-    """Generate example programs that publish a command, by language.
+    """Generate example programs that publish a command with a new id at each run, by language.
 
     Args:
         message: The AsyncAPI message object of the command.
@@ -93,8 +96,11 @@ def generate_publisher_code_examples(
         body: The JSON body to send.
         url: The URL of the broker, without a virtual host.
     """
-    values: JsonObject = {"message": message, "queue": queue, "body": body, "url": url}
-    values["id_name"] = command_id_json_key(message)
+    id_name = command_id_json_key(message)
+    # A program replaces this text by an expression. No other value can be mistaken for it.
+    id_marker = uuid4().hex
+    values: JsonObject = {"message": message, "queue": queue, "url": url, "id_name": id_name}
+    values["body"] = body | {id_name: id_marker}
     values["has_large_integer"] = _has_integer_that_javascript_rounds(body)
     return {
         name: _render_code_example(f"publish.{name}", values) for name in ("Python", "Node", "curl")
