@@ -180,12 +180,18 @@ def url_for_display(url: URL) -> str:
     return f"{address}?{query}" if query else address
 
 
-def mask_secrets(text: str) -> str:
-    """Return the text with passwords of URLs, and values of names such as `api_token`, masked."""
+def mask_own_secrets(text: str) -> str:
+    """Return the text with the registered secrets masked, and without a guess at others."""
     for secret, pattern in list(_registered_secrets.items()):
         # A copy: another thread may register a secret.
         if secret in text:
             text = pattern.sub(_SECRET_PLACEHOLDER, text)
+    return text
+
+
+def mask_secrets(text: str) -> str:
+    """Return the text with passwords of URLs, and values of names such as `api_token`, masked."""
+    text = mask_own_secrets(text)
     if "@" in text:
         text = _URL_AFTER_SCHEME_PATTERN.sub(_masked_url, text)
     for pattern in _SECRET_PATTERNS:

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass, replace
 from typing import Any
 
-from persistence.config.masking import mask_secrets
+from persistence.config.masking import mask_own_secrets, mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.reports.task_status import TaskTypeStatus
@@ -38,6 +38,10 @@ class Redactor:
     """Removes message content from data shown in the console, unless the user may see bodies."""
 
     may_see_bodies: bool
+
+    def mask(self, text: str) -> str:
+        """Mask the component's own secrets, and without the role `bodies` all that may be one."""
+        return mask_own_secrets(text) if self.may_see_bodies else mask_secrets(text)
 
     def redact_reason(self, reason: str | None, kind: str = "failed") -> str:
         """Return a failure reason, or only its exception class if the user may not see bodies.

@@ -3,28 +3,49 @@
 import json
 import re
 from collections.abc import Mapping, Sequence
+from contextvars import ContextVar
 from datetime import UTC, datetime
 from typing import Any
 from uuid import UUID
 
+from jinja2 import Template
+
 from domain.ids import AggregateId
-from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
+from worker.console.redaction import Redactor
 from worker.console.tracebacks import split_traceback
 from worker.operations.command_view import aggregate_page_url, describe_outcome
 from worker.operations.doctor.findings import FINDING_OK, redundant_codes
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.doctor.stalls import describe_lock_holders
-from worker.runtime.showing import (
-    format_with_secrets_masked,
-    json_text,
-    pretty_json,
-    with_iso_duration,
-)
+from worker.runtime.showing import escape_line, json_text, pretty_json, with_iso_duration
 from worker.runtime.units import format_count_with_noun, format_duration, format_utc_time
 from worker.tooling.contract.page import create_template_environment
 
 SECONDS_PER_DAY = 86400
+
+_STRICT_REDACTOR = Redactor(may_see_bodies=False)
+# Filters cannot take the user from a template's variables, because imported macros have none.
+_redactor_of_page = ContextVar("redactor_of_page", default=_STRICT_REDACTOR)
+
+
+class PageTemplate(Template):
+    """A template whose filters mask text for the user of its variable `request`."""
+
+    def render(self, *args: Any, **kwargs: Any) -> str:
+        variables = dict(*args, **kwargs)
+        with _redactor_of_page.set(variables["request"].redactor):
+            return super().render(variables)
+
+
+def may_see_bodies() -> bool:
+    """Tell whether the user of the page that is being rendered has the role `bodies`."""
+    return _redactor_of_page.get().may_see_bodies
+
+
+def format_printable(value: object) -> str:
+    """Format a value as one printable line, masked for the page's user. None becomes `-`."""
+    return "-" if value is None else escape_line(_redactor_of_page.get().mask(str(value)))
 
 
 def add_proxy_prefix_to_links(path_prefix: str, html: str) -> str:
@@ -43,12 +64,12 @@ def abbreviate_uuid(aggregate_id: AggregateId) -> str:
 def format_state_value(value: object) -> str:
     """Format a field of an aggregate's state as in a message, but a single text without quotes."""
     if value is None:
-        return format_with_secrets_masked(value)
+        return format_printable(value)
     try:
         text = json_text(with_iso_duration(value))
     except TypeError, ValueError:  # A key of a dictionary, such as a date, has no JSON form.
-        return format_with_secrets_masked(value)
-    return format_with_secrets_masked(json.loads(text) if text.startswith('"') else text)
+        return format_printable(value)
+    return format_printable(json.loads(text) if text.startswith('"') else text)
 
 
 def tabulate(value: object) -> list[dict[str, Any]]:
@@ -58,7 +79,7 @@ def tabulate(value: object) -> list[dict[str, Any]]:
     except TypeError, ValueError:  # `format_state_value` shows a value without a JSON form.
         return []
     # A secret is recognized by the name before it, which a table would put elsewhere.
-    if mask_secrets(text) != text:
+    if _redactor_of_page.get().mask(text) != text:
         return []
     items = json.loads(text)
     if not isinstance(items, list) or not all(isinstance(item, dict) and item for item in items):
@@ -90,9 +111,11 @@ def format_time_until(time: datetime) -> str:
 
 
 JINJA_ENVIRONMENT = create_template_environment("worker.console")
+JINJA_ENVIRONMENT.template_class = PageTemplate
 JINJA_ENVIRONMENT.tests["datetime"] = lambda value: isinstance(value, datetime)
 JINJA_ENVIRONMENT.globals["program"] = cli_program_name
 JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
+JINJA_ENVIRONMENT.globals["may_see_bodies"] = may_see_bodies
 # The names are spelled out, so that renaming a function cannot break a template.
 JINJA_ENVIRONMENT.filters.update(
     {
@@ -105,7 +128,7 @@ JINJA_ENVIRONMENT.filters.update(
         "lock_holders": describe_lock_holders,
         "outcome": describe_outcome,
         "pretty_json": pretty_json,
-        "printable": format_with_secrets_masked,
+        "printable": format_printable,
         "split_traceback": split_traceback,
         "state_value": format_state_value,
         "table_rows": tabulate,

@@ -15,7 +15,7 @@ from persistence.aggregates.reference import (
     AGGREGATE_VERSION_HEADER,
     AggregateReference,
 )
-from persistence.config.masking import mask_secrets
+from persistence.config.masking import mask_own_secrets
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
@@ -153,7 +153,7 @@ def describe_recorded_command(component: Component, row: HistoryRow) -> CommandV
         outcome=describe_message(row.outcome),
     )
     if row.state == REJECTED:
-        return replace(command, reason=mask_secrets(f"{report['code']}: {report['reason']}"))
+        return replace(command, reason=mask_own_secrets(f"{report['code']}: {report['reason']}"))
     if row.state == FAILED:
         summary = f"became a dead letter of the kind {report['code']}"
         return replace(command, summary=summary, other_error=report["reason"])
