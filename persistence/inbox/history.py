@@ -1,14 +1,15 @@
 """Reads the inbox as a history: the commands of one aggregate, and those of a period."""
 
 from collections.abc import Iterator, Sequence
-from datetime import datetime
-from typing import Any
+from datetime import UTC, datetime
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
+from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.paging import IDS_PER_PAGE, without_index
 from persistence.engine.queries import select_filtered_by_component
 from persistence.inbox.encoding import Subject
@@ -16,7 +17,7 @@ from persistence.inbox.reader import (
     SELECT_INBOX_ENTRIES,
     HistoryRow,
     decode_history_row,
-    select_newest_first,
+    version_in_outcome,
 )
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import IS_LISTED_ENTRY
@@ -30,6 +31,37 @@ _listed_times = sa.select(inbox.c.recorded_at).where(IS_LISTED_ENTRY).offset(0).
 SELECT_PERIOD_OF_COMMANDS = sa.select(
     sa.func.min(_listed_times.c.recorded_at), sa.func.max(_listed_times.c.recorded_at)
 )
+
+
+class Position(NamedTuple):
+    """The place of a command in a history. Positions compare from the oldest to the newest.
+
+    Attributes:
+        at: When the command was recorded. The commands of a batch share this time.
+        rank: Orders those of a batch by the version of their aggregate. It is 0 while one waits.
+        command_id: Orders the rest.
+    """
+
+    at: datetime
+    rank: int
+    command_id: UUID
+
+
+FIRST_POSITION = Position(EARLIEST_TIME, 0, UUID(int=0))
+LAST_POSITION = Position(datetime(9999, 1, 1, tzinfo=UTC), 0, UUID(int=0))
+
+# A rejection has the version that it has found, so it follows the command that made this version.
+_RANK = 2 * sa.cast(version_in_outcome(inbox.c.outcome), sa.BigInteger) + sa.case(
+    (inbox.c.status.in_([FAILED, REJECTED]), 1), else_=0
+)
+
+
+class _Source(NamedTuple):
+    """Those rows of a table with subjects that meet a condition, with the rank of each."""
+
+    table: sa.Table
+    rank: sa.ColumnElement[Any]
+    condition: sa.ColumnElement[bool]
 
 
 class HistoryReader:
@@ -46,21 +78,57 @@ class HistoryReader:
             rows += self._fetch(self._select(command_ids[start : start + OUTCOMES_PER_QUERY]))
         return rows
 
+    def subjects_of(self, command_ids: Sequence[UUID]) -> dict[UUID, Subject]:
+        """Return the aggregate of each of these commands that has one."""
+        columns = inbox.c["command_id", "subject_type", "subject_id"]
+        rows = self._database.read_by_index(self._select(command_ids).with_only_columns(*columns))
+        return {
+            row.command_id: Subject(row.subject_type, row.subject_id)
+            for row in rows
+            if row.subject_id is not None
+        }
+
     def ended_commands(self, subject: Subject, limit: int) -> list[HistoryRow]:
         """Return an aggregate's latest ended commands, the newest first, without forgotten ones."""
-        has_outcome = inbox.c.outcome.is_not(sa.null())
-        command_ids = [
-            *self._latest_ids(inbox, subject, limit, has_outcome),
-            *self._latest_ids(further_subjects, subject, limit),
-        ]
-        entries = self._select(command_ids).where(has_outcome).subquery()
-        return self._fetch(select_newest_first(entries).limit(limit))
+        return self.rows_at(self.ended_until(subject, LAST_POSITION, limit))
 
-    def waiting_ids(self, subject: Subject, limit: int) -> tuple[list[UUID], bool]:
-        """Return the waiting ids of an aggregate's latest `limit` rows, and whether it has more."""
-        query = self._select_latest(inbox, subject).add_columns(inbox.c.status)
-        rows = self._database.read_by_index(query.limit(limit + 1))
-        return [row.command_id for row in rows[:limit] if row.status == RETRYING], len(rows) > limit
+    def rows_at(self, positions: Sequence[Position]) -> list[HistoryRow]:
+        """Return the commands that have these positions, in the given order."""
+        command_ids = [position.command_id for position in positions]
+        rows = {row.id: row for row in self.find(command_ids)}
+        return [rows[command_id] for command_id in command_ids if command_id in rows]
+
+    def position_of(self, command_id: UUID) -> Position | None:
+        """Return the position of a command in the history of its own aggregate."""
+        columns = inbox.c.recorded_at, _RANK, inbox.c.command_id
+        rows = self._database.read_by_index(self._select([command_id]).with_only_columns(*columns))
+        return Position(*rows[0]) if rows else None
+
+    def ended_until(self, subject: Subject, last: Position, limit: int) -> list[Position]:
+        """Return the positions of ended commands from `last` backwards, the newest first."""
+        positions = {
+            position
+            for source in self._sources_of_ended()
+            for position in self._read_backwards(source, subject, EARLIEST_TIME, last, limit)
+        }
+        return sorted(positions, reverse=True)[:limit]
+
+    def ended_after(self, subject: Subject, start: Position, limit: int) -> list[Position]:
+        """Return the positions of the ended commands that follow `start`, the oldest first."""
+        positions = {
+            position
+            for source in self._sources_of_ended()
+            for position in self._read_forwards(source, subject, start, limit)
+        }
+        return sorted(positions)[:limit]
+
+    def waiting_between(
+        self, subject: Subject, since: datetime, last: Position, limit: int
+    ) -> list[Position]:
+        """Return the positions of waiting commands from `last` back to a time, the newest first."""
+        source = _Source(inbox, _RANK, without_index(inbox.c.status) == RETRYING)
+        positions = self._read_backwards(source, subject, since, last, limit)
+        return sorted(positions, reverse=True)[:limit]
 
     def last_time_without_subjects(self) -> datetime | None:
         """Return the time of the latest row without a subject, which no history can find."""
@@ -95,27 +163,65 @@ class HistoryReader:
             yield [row.command_id for row in (*earlier, *last) if row.status == APPLIED]
             query = ended.where(time > last_time, time <= until)
 
-    def _latest_ids(
-        self, table: sa.Table, subject: Subject, limit: int, *conditions: sa.ColumnElement[bool]
-    ) -> list[UUID]:
-        """Return the latest `limit` commands of a subject, and the rest of the oldest's batch."""
-        query = self._select_latest(table, subject).where(*conditions)
-        rows = self._database.read_by_index(query.limit(limit))
-        if len(rows) == limit:
-            last_time = sa.literal(rows[-1].recorded_at, Timestamp)
-            rows = self._database.read_by_index(query.where(table.c.recorded_at >= last_time))
-        return [row.command_id for row in rows]
-
-    def _select_latest(self, table: sa.Table, subject: Subject) -> sa.Select[Any]:
-        # With `subject_type = …` and an aggregate that has many rows, PostgreSQL might take the
-        # index of all times. Only the index of subjects has this order.
-        query = sa.select(table.c.command_id, table.c.recorded_at).where(
-            table.c.subject_id == subject.id,
-            table.c.subject_type >= subject.type,
-            table.c.subject_type <= subject.type,
-            without_index(table.c.component) == self._component_name,
+    def _sources_of_ended(self) -> list[_Source]:
+        has_outcome = inbox.c.outcome.is_not(sa.null())
+        select_rank = sa.select(_RANK).where(
+            inbox.c.component == self._component_name,
+            inbox.c.command_id == further_subjects.c.command_id,
+            has_outcome,
         )
-        return query.order_by(table.c.subject_type.desc(), table.c.recorded_at.desc())
+        further_rank = select_rank.correlate(further_subjects).scalar_subquery()
+        return [
+            _Source(inbox, _RANK, has_outcome),
+            _Source(further_subjects, further_rank, further_rank.is_not(None)),
+        ]
+
+    def _read_backwards(
+        self, source: _Source, subject: Subject, since: datetime, last: Position, limit: int
+    ) -> list[Position]:
+        """Return `limit` positions up to `last`, and the rest of the oldest one's batch."""
+        time = source.table.c.recorded_at
+        earlier = self._select_times(source, subject, since, last.at).where(time != last.at)
+        # Only the index of subjects has this order.
+        earlier = earlier.order_by(source.table.c.subject_type.desc(), time.desc())
+        oldest = self._database.read_by_index(earlier.offset(limit - 1).limit(1))
+        since = oldest[0].recorded_at if oldest else since
+        positions = self._read_positions(source, subject, since, last.at)
+        return [position for position in positions if position <= last]
+
+    def _read_forwards(
+        self, source: _Source, subject: Subject, start: Position, limit: int
+    ) -> list[Position]:
+        """Return `limit` positions after `start`, and the rest of the newest one's batch."""
+        time = source.table.c.recorded_at
+        later = self._select_times(source, subject, start.at, LAST_POSITION.at)
+        later = later.where(time != start.at).order_by(source.table.c.subject_type, time)
+        newest = self._database.read_by_index(later.offset(limit - 1).limit(1))
+        until = newest[0].recorded_at if newest else LAST_POSITION.at
+        positions = self._read_positions(source, subject, start.at, until)
+        return [position for position in positions if position > start]
+
+    def _read_positions(
+        self, source: _Source, subject: Subject, since: datetime, until: datetime
+    ) -> list[Position]:
+        query = self._select_times(source, subject, since, until)
+        query = query.add_columns(source.rank, source.table.c.command_id)
+        return [Position(*row) for row in self._database.read_by_index(query)]
+
+    def _select_times(
+        self, source: _Source, subject: Subject, since: datetime, until: datetime
+    ) -> sa.Select[Any]:
+        columns = source.table.c
+        # With `subject_type = …` and an aggregate that has many rows, PostgreSQL might take the
+        # index of all times. Only the index of subjects can search for this pair.
+        type_and_time = sa.tuple_(columns.subject_type, columns.recorded_at)
+        return sa.select(columns.recorded_at).where(
+            columns.subject_id == subject.id,
+            type_and_time >= sa.tuple_(sa.literal(subject.type), sa.literal(since, Timestamp)),
+            type_and_time <= sa.tuple_(sa.literal(subject.type), sa.literal(until, Timestamp)),
+            without_index(columns.component) == self._component_name,
+            source.condition,
+        )
 
     def _select(self, command_ids: Sequence[UUID]) -> sa.Select[Any]:
         is_listed = IS_LISTED_ENTRY.params(component=self._component_name, ids=command_ids)

@@ -1,6 +1,6 @@
 """Look up commands in the inbox: by id, among the latest, and by a text in their outcome."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -128,7 +128,7 @@ class CommandReader:
         return self._fetch(select_newest_first(self._latest.limit(limit).subquery()))
 
     def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[HistoryRow]:
-        """Find recent commands whose outcome has this aggregate id, correlation id or body text.
+        """Find recent commands whose outcome has this aggregate id or body text.
 
         If the text is a UUID (`is_id`), only the bodies of rejections are searched.
         """
@@ -140,13 +140,37 @@ class CommandReader:
         is_match = or_(
             self._aggregate_id == text,
             outcome["aggregate_id"].as_string() == text,
-            outcome["correlation_id"].as_string() == text,
             is_in_body,
         )
         return self._fetch(select_newest_first(self._searched).where(is_match).limit(limit))
 
+    def correlated(self, correlation_ids: Collection[str], limit: int) -> list[HistoryRow]:
+        """Find recent commands whose outcome has one of these correlation ids, the newest first."""
+        return self._fetch(_select_correlated(self._searched, correlation_ids).limit(limit))
+
+    def correlated_near(
+        self, command_id: UUID, correlation_ids: Collection[str], limit: int
+    ) -> list[HistoryRow]:
+        """Find them around the time of a command, unless `correlated` has searched that period."""
+        command = self.find(command_id)
+        if command is None:
+            return []
+        time = inbox.c.recorded_at
+        later = self._latest.with_only_columns(time).where(time > command.at)
+        later = later.order_by(None).order_by(time).offset(MAX_SEARCHED_ROWS // 2 - 1).limit(1)
+        ends = self._database.read_by_index(later)
+        if not ends:
+            return []
+        period = self._latest.where(time <= ends[0].recorded_at).limit(MAX_SEARCHED_ROWS)
+        return self._fetch(_select_correlated(period.subquery(), correlation_ids).limit(limit))
+
     def _fetch(self, query: Select[Any]) -> list[HistoryRow]:
         return [decode_history_row(row) for row in self._database.read_by_index(query)]
+
+
+def _select_correlated(entries: Subquery, correlation_ids: Collection[str]) -> Select[Any]:
+    correlation_id = func.trim(entries.c.outcome["correlation_id"].as_string())
+    return select_newest_first(entries).where(correlation_id.in_(sorted(correlation_ids)))
 
 
 def is_outcome_of(
@@ -164,14 +188,18 @@ def is_outcome_of(
     return (stored_id == str(aggregate.id)) & (stored_type == aggregate.type)
 
 
-def select_newest_first(entries: Subquery) -> Select[Any]:
-    """Build a SELECT of inbox entries, newest first, with ties ordered by aggregate version."""
-    outcome = entries.c.outcome
-    version = func.coalesce(
+def version_in_outcome(outcome: ColumnElement[Any]) -> ColumnElement[int]:
+    """Build the version that a command has left its aggregate with, or 0 if that is unknown."""
+    return func.coalesce(
         outcome[("headers", "new-version")].as_integer(),
         outcome[("headers", "aggregate-version")].as_integer(),
         0,
     )
+
+
+def select_newest_first(entries: Subquery) -> Select[Any]:
+    """Build a SELECT of inbox entries, newest first, with ties ordered by aggregate version."""
+    version = version_in_outcome(entries.c.outcome)
     return select(entries).order_by(
         entries.c.recorded_at.desc(), version.desc(), entries.c.status.desc()
     )

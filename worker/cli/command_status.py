@@ -1,5 +1,7 @@
 """Implements the CLI command `command`, which prints a command message's state and outcome."""
 
+from uuid import UUID
+
 from persistence.config.masking import mask_secrets
 from worker.cli import aggregate_report, printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
@@ -8,7 +10,7 @@ from worker.composition import compose
 from worker.operations import command_status
 
 
-def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
+def show_command_status(id_or_text: str, aggregate_type: str | None, near: UUID | None) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
     component = compose(load_settings_and_logging())
     with (
@@ -16,7 +18,7 @@ def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
         invalid_input_as_usage_error(),
     ):
         report = command_status.build_command_status_report(
-            component, database, id_or_text, aggregate_type
+            component, database, id_or_text, aggregate_type, near
         )
     if shown_items := report.audit_parameters:
         audit_message_content_access(**shown_items)
@@ -46,7 +48,9 @@ def _print_command(report: command_status.CommandReport) -> None:
     command = report.current
     fields = {"id": str(command.id), "state": command.state}
     if reason := command.reason or command.summary:
-        fields["reason"] = reason
+        fields["reason"] = mask_secrets(reason)
     fields |= {note.label: mask_secrets(note.text) for note in command.facts()}
     printing.print_item_as_fields_or_json(None, fields)
     aggregate_report.print_dead_letters(report.dead_letters)
+    heading = "Commands that have this id as their correlation id"
+    aggregate_report.print_commands(heading, report.correlated, within=None)

@@ -18,6 +18,7 @@ from persistence.waiting.reports.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.command_view import CommandView
+from worker.operations.correlation import is_same_correlation_id, parse_uuid, spellings_of
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
     describe_recorded_command,
@@ -54,6 +55,29 @@ def search_commands(
     return _search_by_text(component, database, text)
 
 
+def search_correlated_commands(
+    component: Component, database: Database, correlation_id: str, near: UUID | None
+) -> list[CommandView]:
+    """Find the waiting commands and the recent outcomes that have a correlation id.
+
+    With `near`, as many outcomes around the time of that command are searched too.
+    """
+    scope = database, component.settings.component_name
+    limit = MAX_ITEMS_PER_REPORT_LIST
+    waiting = [
+        describe_waiting_command(component, row)
+        for row in WaitingCommands(*scope).search(correlation_id, limit)
+        if is_same_correlation_id(row.command.properties.get("correlation_id"), correlation_id)
+    ]
+    inbox = CommandReader(*scope)
+    spellings = spellings_of(correlation_id)
+    rows = inbox.correlated(spellings, limit)
+    if near:
+        rows += inbox.correlated_near(near, spellings, limit)
+    ended = {row.id: describe_recorded_command(component, row) for row in rows}
+    return [*waiting, *ended.values()]
+
+
 def select_recent_dead_letters(reader: DeadLetterReader) -> DeadLetterSelection:
     """Select the latest dead letters, to which a search is limited."""
     return DeadLetterSelection(after=reader.last_id() - MAX_SEARCHED_ROWS)
@@ -84,7 +108,7 @@ def _search_by_aggregate(
 
 
 def _search_by_text(component: Component, database: Database, id_or_text: str) -> SearchResult:
-    """Find the messages that contain a text, or have it as correlation id or aggregate UUID."""
+    """Find the messages that contain a text, or have it as aggregate UUID."""
     component_name = component.settings.component_name
     uuid = parse_uuid(id_or_text)
     text = str(uuid) if uuid else id_or_text
@@ -110,14 +134,6 @@ def _is_similar_id(aggregate_id: AggregateId | None, text: str) -> bool:
 def _is_letter_of_similar_id(component: Component, letter: DeadLetterView, text: str) -> bool:
     aggregate = aggregate_lookup.aggregate_of_dead_letter(component, letter)
     return aggregate is not None and _is_similar_id(aggregate.id, text)
-
-
-def parse_uuid(text: str) -> UUID | None:
-    """Return the UUID that a text spells in any form, or None."""
-    try:
-        return UUID(text)
-    except ValueError:
-        return None
 
 
 def _contains_text_ignoring_uuids(text: str, *values: str | bytes) -> bool:
@@ -184,12 +200,10 @@ def _search_ended_commands(
 
 
 def _outcome_contains_text(command: HistoryRow, text: str) -> bool:
-    """Return whether the command's outcome has the text as correlation id or in its body."""
+    """Return whether the command's outcome has the text in its body."""
     outcome = command.outcome
     if outcome is None:
         return False
-    if text == outcome.correlation_id:
-        return True
     if _is_similar_id(command.aggregate_id, text):
         return False
     return _contains_text_ignoring_uuids(text, outcome.body)

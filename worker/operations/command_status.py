@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from uuid import UUID
 
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
@@ -18,8 +19,13 @@ from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import AggregateReport, build_aggregate_report
 from worker.operations.command_json import Json, running_json, status_json
-from worker.operations.command_search import parse_uuid, search_commands, select_recent_dead_letters
+from worker.operations.command_search import (
+    search_commands,
+    search_correlated_commands,
+    select_recent_dead_letters,
+)
 from worker.operations.command_view import CommandView
+from worker.operations.correlation import parse_uuid
 from worker.operations.events import describe_message
 from worker.operations.incoming import is_incoming
 from worker.operations.report_items import (
@@ -48,6 +54,7 @@ class CommandReport:
         dead_letters: Its dead letters, or those that the search has found.
         commands: The commands that the search has found.
         aggregates: A report on each aggregate that has the searched id.
+        correlated: If a command has the id, the others that have it as their correlation id.
     """
 
     command: CommandView
@@ -57,6 +64,7 @@ class CommandReport:
     dead_letters: Sequence[LetterSummary] = ()
     commands: Sequence[CommandView] = ()
     aggregates: Sequence[AggregateReport] = ()
+    correlated: Sequence[CommandView] = ()
 
     @property
     def is_command_known(self) -> bool:
@@ -101,7 +109,8 @@ class CommandReport:
     def audit_parameters(self) -> dict[str, object]:
         """The ids of the commands and aggregates whose content it shows."""
         parameters: dict[str, object] = {}
-        if command_ids := [each.id for each in (self.command, *self.commands) if each.at]:
+        commands = (self.command, *self.commands, *self.correlated)
+        if command_ids := [each.id for each in commands if each.at]:
             parameters["commands"] = command_ids
         if self.aggregates:
             parameters["aggregate"] = str(self.aggregates[0].id)
@@ -124,6 +133,8 @@ class CommandReport:
             commands (array of [command status]): The commands that the search has found, if no
                 command has the id.
             aggregates (array of [aggregate report]): Each aggregate that has the searched id.
+            correlated (array of [command status]): If a command has the id, the others that have
+                it as their correlation id.
         """
         return status_json(self.command) | {
             "running": self.running and running_json(self.running),
@@ -132,6 +143,7 @@ class CommandReport:
             "dead_letters": self.dead_letters,
             "commands": [status_json(each) for each in self.commands],
             "aggregates": [each.to_json() for each in self.aggregates],
+            "correlated": [status_json(each) for each in self.correlated],
         }
 
 
@@ -140,30 +152,43 @@ def build_command_status_report(
     read_database: Database,
     id_or_text: str,
     aggregate_type: str | None = None,
+    near: UUID | None = None,
 ) -> CommandReport:
     """Report the `state` of the command with this id, with its outcome, events and dead letters.
 
     If there is no such command, the argument is taken for an aggregate id, a correlation id or any
     text. The report's `commands` and `dead_letters` then list the matches, and `aggregates` has a
     report on each aggregate with this id. With `aggregate_type`, the argument is only taken for the
-    id of an aggregate of this kind.
+    id of an aggregate of this kind. With `near`, a correlation id is also searched around the time
+    of that command.
 
     Raises:
         InvalidInput: There is no such `aggregate_type`, or the argument is no id of that kind.
     """
-    if aggregate_type is None:
-        report = look_up_command(component, read_database, id_or_text)
-    else:
-        report = _empty_report(component, id_or_text)
-    if report.is_command_known or report.dead_letters:
-        return report
+    if aggregate_type is not None:
+        return _search(component, read_database, id_or_text, aggregate_type)
+    report = look_up_command(component, read_database, id_or_text)
+    correlated = search_correlated_commands(component, read_database, id_or_text, near)
+    if report.is_command_known:
+        others = [each for each in correlated if each.id != report.current.id]
+        return replace(report, correlated=others)
 
-    commands, letters = search_commands(component, read_database, id_or_text, aggregate_type)
+    if not report.dead_letters:
+        report = _search(component, read_database, id_or_text, None)
+    found_ids = {each.id for each in report.commands}
+    further_commands = [each for each in correlated if each.id not in found_ids]
+    return replace(report, commands=[*report.commands, *further_commands])
+
+
+def _search(
+    component: Component, database: Database, text: str, aggregate_type: str | None
+) -> CommandReport:
+    commands, letters = search_commands(component, database, text, aggregate_type)
     return replace(
-        report,
+        _empty_report(component, text),
         commands=commands,
         dead_letters=[summarize_dead_letter(letter) for letter in letters],
-        aggregates=_report_aggregates(component, read_database, id_or_text, aggregate_type),
+        aggregates=_report_aggregates(component, database, text, aggregate_type),
     )
 
 

@@ -42,6 +42,7 @@ class Note(NamedTuple):
         page: The path of the console's page that tells more.
         time: The time that the text gives, if it is one.
         is_error: Whether the text is an error, or as urgent.
+        needs_bodies: Whether `page` opens only for a user with the role `bodies`.
     """
 
     label: str
@@ -49,6 +50,7 @@ class Note(NamedTuple):
     page: str = ""
     time: datetime | None = None
     is_error: bool = False
+    needs_bodies: bool = False
 
 
 class CommandOrigin(NamedTuple):
@@ -231,7 +233,7 @@ class CommandView:
         elif self.outcome:
             yield Note("outcome", describe_outcome(self.outcome))
         if self.outcome and self.outcome["correlation_id"]:
-            yield _command_note("correlation id", self.outcome["correlation_id"])
+            yield _correlation_note(self.outcome["correlation_id"], self.id)
 
     def origin_notes(self) -> Iterator[Note]:
         """Yield where it comes from. A timeline shows a cause by nesting, if it has that."""
@@ -311,11 +313,16 @@ def aggregate_page_url(aggregate_type: str | None, aggregate_id: AggregateId) ->
 
 def _aggregate_note(label: str, aggregate_type: str | None, aggregate_id: AggregateId) -> Note:
     text = f"{aggregate_type or ''} {aggregate_id}".lstrip()
-    return Note(label, text, aggregate_page_url(aggregate_type, aggregate_id))
+    return Note(label, text, aggregate_page_url(aggregate_type, aggregate_id), needs_bodies=True)
 
 
 def _command_note(label: str, command_id: UUID | str) -> Note:
     return Note(label, str(command_id), f"/command?{urlencode({'id': command_id})}")
+
+
+def _correlation_note(correlation_id: str, command_id: UUID | str) -> Note:
+    query = urlencode({"id": correlation_id, "near": command_id})
+    return Note("correlation id", correlation_id, f"/command?{query}", needs_bodies=True)
 
 
 def _time_note(label: str, time: datetime) -> Note:

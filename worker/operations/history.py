@@ -31,6 +31,7 @@ from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
 from worker.operations.command_json import Json, entry_json
 from worker.operations.command_view import CommandView, subject_of
+from worker.operations.history_pages import LATEST_PAGE, Page, Pager, PageStart
 from worker.operations.report_items import (
     describe_events,
     describe_recorded_command,
@@ -66,6 +67,8 @@ class History:
         entries: The oldest first, with each follow-up under its parent.
         notes: A sentence for each reason why something may be missing.
         is_truncated: Whether the limit has left out any entry.
+        older_page: The name of the next older page, if there is one.
+        newer_page: That of the next newer page.
     """
 
     type: str | None
@@ -73,6 +76,8 @@ class History:
     entries: list[CommandView]
     notes: list[str] = field(default_factory=list)
     is_truncated: bool = False
+    older_page: str | None = None
+    newer_page: str | None = None
 
     @property
     def audit_parameters(self) -> dict[str, object]:
@@ -99,9 +104,18 @@ class History:
             entries (array of [timeline entry]): The oldest first, with each follow-up after its
                 parent.
             notes (array of string): A sentence for each reason why something may be missing.
+            older_page (string or null): What `--page` takes to show the next older commands, if
+                there are any.
+            newer_page (string or null): The same for the next newer ones.
         """
-        entries = [entry_json(entry) for entry in self.entries]
-        return {"type": self.type, "id": self.id, "entries": entries, "notes": self.notes}
+        return {
+            "type": self.type,
+            "id": self.id,
+            "entries": [entry_json(entry) for entry in self.entries],
+            "notes": self.notes,
+            "older_page": self.older_page,
+            "newer_page": self.newer_page,
+        }
 
 
 class Historian:
@@ -110,8 +124,8 @@ class Historian:
     Args:
         component: The component that has the aggregates.
         database: Its database, opened for reading.
-        limit: The number of an aggregate's latest ended commands that a timeline shows. As many
-            waiting ones, and as many follow-ups for other aggregates, may come on top.
+        limit: The number of ended commands on a page. As many waiting ones, and as many follow-ups
+            for other aggregates, may come on top. The latest page adds as many that are due next.
     """
 
     def __init__(
@@ -123,19 +137,21 @@ class Historian:
         self._inbox = HistoryReader(*self._scope)
         self._waiting = WaitingCommands(*self._scope)
 
-    def find(self, id_text: str, aggregate_type: str | None) -> History:
-        """Return the timeline for the id of an aggregate, or of any command.
+    def find(
+        self, id_text: str, aggregate_type: str | None, page: PageStart | None = None
+    ) -> History:
+        """Return a page of the timeline for the id of an aggregate, or of any command.
 
         Raises:
             InvalidInput: The text is no such id, or aggregates of several kinds have a history.
         """
         command_id = uuid_or_none(id_text) if aggregate_type is None else None
-        if command_id and (history := self.of_command(command_id)):
+        if command_id and (history := self.of_command(command_id, page)):
             return history
         if command_id and not possible_aggregates(self._component, id_text):
             return History(None, None, [], [self._explain_retention()])
         aggregates = parse_aggregate_id(self._component, id_text, aggregate_type)
-        histories = [self.of_aggregate(aggregate) for aggregate in aggregates]
+        histories = [self.of_aggregate(aggregate, page) for aggregate in aggregates]
         known = [history for history in histories if history.entries]
         if len(known) > 1:
             choices = ", ".join(sorted(str(history.type) for history in known))
@@ -144,8 +160,11 @@ class Historian:
             return (known or histories)[0]
         return replace(histories[0], type=None, id=None)
 
-    def of_command(self, command_id: UUID) -> History | None:
-        """Return the timeline that has a command; None if the inbox knows nothing of it."""
+    def of_command(self, command_id: UUID, page: PageStart | None = None) -> History | None:
+        """Return the timeline that has a command; None if the inbox knows nothing of it.
+
+        Without `page`, this is the page that has the command.
+        """
         rows = [row for row in self._inbox.find([command_id]) if not row.is_forgotten]
         entries = self._describe(rows, set())
         if not entries:
@@ -153,48 +172,90 @@ class Historian:
         subject = entries[0].subject
         # This release may not know the kind of its aggregate.
         if subject and (known := possible_aggregates(self._component, subject.id, subject.type)):
-            return self.of_aggregate(known[0], including=rows)
-        rows, notes = self._with_follow_ups(rows)
-        return History(None, None, _arrange(self._describe(rows, set())), notes, bool(notes))
+            if page:
+                return self.of_aggregate(known[0], page)
+            return self.of_aggregate(known[0], self._page_of(rows[0], known[0]), including=rows)
+        follow_ups, notes = self._read_follow_ups(rows)
+        entries = _arrange(self._describe([*rows, *follow_ups], set()))
+        return History(None, None, entries, notes, bool(notes))
 
     def of_aggregate(
-        self, aggregate: AggregateReference, including: Sequence[HistoryRow] = ()
+        self,
+        aggregate: AggregateReference,
+        start: PageStart | None = None,
+        including: Sequence[HistoryRow] = (),
     ) -> History:
-        """Return the timeline of an aggregate, with these rows even if they are older than it."""
+        """Return a page of an aggregate's timeline, by default the latest, and these rows too."""
         subject = Subject(aggregate.type, str(aggregate.id))
-        ended = self._inbox.ended_commands(subject, self._limit + 1)
-        # Its wait list also has the commands whose inbox rows lack their subject.
-        wait_list = replace(self._waiting, aggregates=[aggregate]).due_next(self._limit + 1)
-        latest_waiting_ids, has_older_rows = self._inbox.waiting_ids(subject, self._limit)
-        waiting_ids = {*latest_waiting_ids, *(row.id for row in wait_list[: self._limit])}
-        rows = [*ended[: self._limit][::-1], *self._inbox.find(list(waiting_ids)), *including]
-        rows, notes = self._with_follow_ups(rows)
+        pager = Pager(self._inbox, subject, self._limit)
+        page = pager.read(start or LATEST_PAGE)
+        ended = self._inbox.rows_at(page.ended[::-1])
+        waiting = self._inbox.find(self._waiting_ids(aggregate, page))
+        rows = list({row.id: row for row in [*ended, *waiting, *including]}.values())
+        follow_ups, notes = self._read_follow_ups(rows)
+        # A follow-up that belongs to this history too stands on the page of its own time.
+        rows += [row for row in follow_ups if not _is_in_history(row, subject)]
         rows.sort(key=lambda row: (row.at, _version_after(row, subject)))
 
-        if len(wait_list) > self._limit:
-            notes.append(f"Only the next {self._limit:,} waiting commands are shown.")
-        if len(ended) > self._limit:
-            notes.append(f"Only the latest {self._limit:,} finished commands are shown.")
-        if has_older_rows:
-            notes.append(f"Waiting tasks are shown only among the latest {self._limit:,} entries.")
-        is_truncated = bool(notes)
+        newer = pager.newer_than(page.start)
+        is_truncated = bool(notes or page.older or newer)
+        notes += self._explain_other_pages(page)
         notes += [*self._explain_older_releases(ended, subject), self._explain_retention()]
         headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
         unsent_events = find_unsent_events(*self._scope, headers, self._limit)
         unsent_ids = {event.message_id for event in unsent_events}
-        entries = _arrange(self._describe(rows, unsent_ids))
-        return History(aggregate.type, aggregate.id, entries, notes, is_truncated)
+        return History(
+            aggregate.type,
+            aggregate.id,
+            _arrange(self._describe(rows, unsent_ids)),
+            notes,
+            is_truncated,
+            older_page=page.older.name if page.older else None,
+            newer_page=newer.name if newer else None,
+        )
 
-    def _with_follow_ups(self, rows: list[HistoryRow]) -> tuple[list[HistoryRow], list[str]]:
-        """Add the follow-ups that belong elsewhere. Return each row once, and any note."""
-        by_id = {row.id: row for row in rows}
+    def _page_of(self, row: HistoryRow, aggregate: AggregateReference) -> PageStart:
+        position = self._inbox.position_of(row.id)
+        if position is None or row.subject is None:
+            return LATEST_PAGE
+        pager = Pager(self._inbox, row.subject, self._limit)
+        if row.state != WAITING:
+            return pager.around_ended(position)
+        if row.id in self._ids_due_next(aggregate):
+            return LATEST_PAGE
+        return pager.around_waiting(position)
+
+    def _waiting_ids(self, aggregate: AggregateReference, page: Page) -> list[UUID]:
+        """Return a page's waiting commands. Those that are due next stand on the latest page."""
+        ids = [position.command_id for position in page.waiting]
+        if page.start == LATEST_PAGE:
+            return list(dict.fromkeys([*self._ids_due_next(aggregate), *ids]))
+        on_latest_page = self._ids_due_next(aggregate) if ids else []
+        return [each for each in ids if each not in on_latest_page]
+
+    def _ids_due_next(self, aggregate: AggregateReference) -> list[UUID]:
+        # Its wait list also has the commands whose inbox rows lack their subject.
+        wait_list = replace(self._waiting, aggregates=[aggregate])
+        return [row.id for row in wait_list.due_next(self._limit)]
+
+    def _read_follow_ups(self, rows: Sequence[HistoryRow]) -> tuple[list[HistoryRow], list[str]]:
+        """Return the follow-ups of these rows that belong elsewhere, and any note."""
+        known_ids = {row.id for row in rows}
         all_ids = [each for row in rows for each in row.details.follow_up_ids]
-        missing_ids = [each for each in dict.fromkeys(all_ids) if each not in by_id]
+        missing_ids = [each for each in dict.fromkeys(all_ids) if each not in known_ids]
         follow_ups = self._inbox.find(missing_ids[-self._limit :])
         notes = []
         if len(missing_ids) > self._limit:
             notes.append(f"Only {self._limit:,} of {len(missing_ids):,} follow-ups are shown.")
-        return [*by_id.values(), *follow_ups], notes
+        return follow_ups, notes
+
+    def _explain_other_pages(self, page: Page) -> Iterator[str]:
+        if page.start != LATEST_PAGE:
+            yield "The latest commands, and those that are due next, are on a newer page."
+        elif page.has_older_ended:
+            yield f"Only the latest {self._limit:,} finished commands are shown."
+        if page.older:
+            yield "Older pages may have further waiting commands and tasks."
 
     def _explain_retention(self) -> str:
         days = self._component.settings.inbox_retention_days
@@ -234,6 +295,10 @@ class Historian:
             ):
                 return replace(entry, other_error=letter.reason, dead_letter=letter.id)
         return replace(entry, events=describe_events(row.events, unsent_ids))
+
+
+def _is_in_history(row: HistoryRow, subject: Subject) -> bool:
+    return subject in (row.subject, *map(subject_of_event, row.events))
 
 
 def _versions(row: HistoryRow, subject: Subject) -> list[int]:

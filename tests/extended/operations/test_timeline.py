@@ -204,7 +204,7 @@ def test_a_limit_that_cuts_a_batch_keeps_its_latest_versions(library):
     versions = [event["version"] for entry in history["entries"] for event in entry["events"]]
     assert versions == [18, 19, 20]
     assert "Only the latest 3 finished commands are shown." in history["notes"]
-    assert "Waiting tasks are shown only among the latest 3 entries." in history["notes"]
+    assert "Older pages may have further waiting commands and tasks." in history["notes"]
 
 
 @on_sqlite

@@ -1,7 +1,7 @@
 """Declares the CLI commands with which operators examine and use a running component."""
 
 import click
-from click import Argument, FloatRange, IntRange, Option
+from click import UUID, Argument, FloatRange, IntRange, Option
 
 from worker.cli.commands.lazy import OrderedCliGroup, lazy_cli_command
 from worker.cli.commands.options import (
@@ -103,6 +103,12 @@ command = lazy_cli_command(
     params=[
         Argument(["id_or_text"], metavar="ID"),
         AGGREGATE_TYPE_OPTION,
+        Option(
+            ["--near"],
+            type=UUID,
+            metavar="COMMAND_ID",
+            help="Search for the correlation id also around the time of this command.",
+        ),
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],
@@ -162,7 +168,12 @@ history = lazy_cli_command(
             ["--limit"],
             default=100,
             type=IntRange(1, 10_000),
-            help="The number of latest finished commands to show.",
+            help="The number of finished commands on a page.",
+        ),
+        Option(
+            ["--page"],
+            metavar="PAGE",
+            help="Show the older or newer page that the last output has named.",
         ),
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,

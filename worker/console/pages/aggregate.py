@@ -19,6 +19,7 @@ from worker.operations.aggregate_report import (
     filter_fields_for,
 )
 from worker.operations.history import Historian, History
+from worker.operations.history_pages import parse_page_name
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
 
@@ -30,7 +31,7 @@ def show_aggregate(request: ConsoleRequest) -> Response:
     in `incoming_commands` are not shown.
 
     Without the field `type`, the types are tried in alphabetical order, and the first aggregate
-    that has the id is shown.
+    that has the id is shown. The field `page` takes a page that the timeline has named.
     """
     state = request.app_state
     historian = Historian(state.component, state.read_database)
@@ -41,14 +42,16 @@ def show_aggregate(request: ConsoleRequest) -> Response:
         raise RequestError(422, f"Unknown aggregate type. Choose from: {', '.join(type_names)}.")
     candidates = request.parse_filter_field("id", AggregateIdField(state.component, type_name))
     command_id = request.parse_field("command", click.UUID)
+    page_name = request.field("page")
+    page = parse_page_name(page_name) if page_name else None
     form = {"types": type_names, "type": type_name or type_names[0], "id": id_text, "view": None}
     if candidates:
         aggregate, report = _report_first_known_aggregate(state, candidates)
-        history = historian.of_aggregate(aggregate)
+        history = historian.of_aggregate(aggregate, page)
         return _render_aggregate(request, form, aggregate, report, history)
     if command_id is None:
         return request.render("aggregate.html", form | {"history": None}, timeline=None)
-    return _show_history_of_command(request, form, historian.of_command(command_id))
+    return _show_history_of_command(request, form, historian.of_command(command_id, page))
 
 
 def _show_history_of_command(
@@ -108,7 +111,7 @@ def _report_first_known_aggregate(
 
 
 def _list_events(history: History) -> list[dict[str, Any]]:
-    """Return the aggregate's latest events, the newest first, for the key `events` of the JSON."""
+    """Return the latest events of the page, the newest first, for the key `events` of the JSON."""
     events: list[dict[str, Any]] = [
         {
             "type": event.type,

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 
+import click
 from starlette.responses import Response
 
 from persistence.inbox.reader import MAX_SEARCHED_ROWS
@@ -21,7 +22,8 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
     """Show the command with the given id, or the results of a search for it.
 
     A search, also for an aggregate's id, needs the role `bodies`. The field `aggregate_type` tells
-    order 7 from invoice 7.
+    order 7 from invoice 7. The field `near` names a command around whose time a correlation id is
+    searched too.
     """
     search_text = (request.field("id") or "").strip()
     if not search_text:
@@ -50,7 +52,11 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
 def _search_and_audit(request: ConsoleRequest, search_text: str) -> CommandReport:
     state = request.app_state
     report = command_status.build_command_status_report(
-        state.component, state.read_database, search_text, request.field("aggregate_type")
+        state.component,
+        state.read_database,
+        search_text,
+        request.field("aggregate_type"),
+        request.parse_field("near", click.UUID),
     )
     if shown_items := report.audit_parameters:
         request.audit_body_access(**shown_items)
