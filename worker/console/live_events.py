@@ -7,6 +7,9 @@ from threading import Event, Lock, Thread
 
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
+from persistence.engine.errors import PersistenceError
+from persistence.inbox.encoding import Subject
+from persistence.inbox.history import HistoryReader
 from persistence.waiting.reports.reader import MAX_LISTED_BODY_BYTES
 from worker.operations import events as events_module
 from worker.runtime.exceptions import BrokerUnavailable
@@ -28,25 +31,46 @@ class LiveEventPageBuffer:
         aggregate: If given, keep only the events of the aggregate with this id.
         correlation: If given, keep only the events with this correlation id.
         aggregate_type: If given, that aggregate must be of this type.
+        inbox: Tells the aggregate of an outcome that names none, such as a rejection.
         events: The latest events that have not been sent to the page yet.
         dropped_count: The number of events that were dropped because the buffer was full.
         broker_error: A message for the user while the broker is unavailable, otherwise None.
+        database_error: The same, if `inbox` has failed for the latest events.
+        sent_trouble: The message that the page shows at present, if any.
     """
 
     types: tuple[str, ...] = ()
     aggregate: AggregateId | None = None
     correlation: str | None = None
     aggregate_type: str | None = None
+    inbox: HistoryReader | None = None
     events: deque[events_module.ReceivedOrStoredEvent] = field(
         default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS_PER_BROWSER_TAB)
     )
     dropped_count: int = 0
     broker_error: str | None = None
+    database_error: str | None = None
+    sent_trouble: str | None = None
 
-    def buffer_if_matching(self, event: events_module.ReceivedOrStoredEvent) -> None:
+    def buffer_matching(self, events: Sequence[events_module.ReceivedOrStoredEvent]) -> None:
+        """Buffer those of these events that match the filter."""
+        subjects: Sequence[Subject | None] = [None] * len(events)
+        if self.inbox and self.aggregate is not None:
+            try:
+                subjects = events_module.find_subjects_of_outcomes(self.inbox, events)
+                self.database_error = None
+            except PersistenceError as error:
+                reason = mask_secrets(str(error))
+                self.database_error = f"Rejections may be missing; the database failed: {reason}"
+        for event, subject in zip(events, subjects, strict=True):
+            self.buffer_if_matching(event, subject)
+
+    def buffer_if_matching(
+        self, event: events_module.ReceivedOrStoredEvent, subject: Subject | None = None
+    ) -> None:
         """Buffer an event if it matches the filter. A large body is replaced by `null`."""
         if not events_module.event_matches_filters(
-            event, self.types, self.aggregate, self.correlation, self.aggregate_type
+            event, self.types, self.aggregate, self.correlation, self.aggregate_type, subject
         ):
             return
         if len(self.events) == MAX_BUFFERED_EVENTS_PER_BROWSER_TAB:
@@ -111,18 +135,22 @@ class LiveEventFeed:
 
     def _consume_while_listeners_remain(self) -> None:
         """Connect to the broker, and consume events until the last listener has left."""
+        received: list[events_module.ReceivedOrStoredEvent] = []
         with self._settings.open_broker("console") as broker:
             events_module.listen_to_events(
-                broker, self._settings, self._event_types, self._dispatch_to_listeners
+                broker, self._settings, self._event_types, received.append
             )
             self._set_broker_error(None)
             while self._listeners and not self.closed.is_set():
                 broker.step(BROKER_POLL_SECONDS)
+                if received:
+                    self._dispatch_to_listeners(received)
+                    received.clear()
 
     def _set_broker_error(self, message: str | None) -> None:
         for listener in self._listeners:
             listener.broker_error = message
 
-    def _dispatch_to_listeners(self, event: events_module.ReceivedOrStoredEvent) -> None:
+    def _dispatch_to_listeners(self, events: Sequence[events_module.ReceivedOrStoredEvent]) -> None:
         for listener in self._listeners:
-            listener.buffer_if_matching(event)
+            listener.buffer_matching(events)

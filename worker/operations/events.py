@@ -1,13 +1,17 @@
 """Listens to a component's events and outcomes, filters them, and converts them for display."""
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any
 
 from domain.ids import AggregateId
+from persistence.inbox.encoding import Subject
+from persistence.inbox.history import HistoryReader
 from persistence.stored_messages import OutgoingMessage
+from schemas.codec import uuid_or_none
 from worker.amqp.broker import Broker
 from worker.amqp.intake import listen_to_exchange
-from worker.amqp.wire import ReceivedMessage, to_storable_text
+from worker.amqp.wire import CAUSATION_HEADER, ReceivedMessage, to_storable_text
+from worker.operations.correlation import is_same_correlation_id
 from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.showing import json_text
 from worker.settings import Settings
@@ -47,18 +51,37 @@ def event_matches_filters(
     aggregate: AggregateId | None,
     correlation: str | None,
     aggregate_type: str | None = None,
+    subject: Subject | None = None,
 ) -> bool:
     """Return whether an event passes the filters for type, aggregate and correlation id.
 
-    A filter that is None, or an empty list of types, lets every event pass.
+    A filter that is None, or an empty list of types, lets every event pass. `subject` is the
+    aggregate of an outcome that does not name one, such as a rejection.
     """
     if types and event.type not in types:
         return False
-    if aggregate is not None and event.headers.get("aggregate-id") != str(aggregate):
+    named = event.headers.get("aggregate-type"), event.headers.get("aggregate-id")
+    own_type, own_id = subject or named
+    if aggregate is not None and own_id != str(aggregate):
         return False
-    if aggregate_type is not None and event.headers.get("aggregate-type") != aggregate_type:
+    if aggregate_type is not None and own_type != aggregate_type:
         return False
-    return correlation is None or correlation == event.correlation_id
+    return correlation is None or is_same_correlation_id(event.correlation_id, correlation)
+
+
+def find_subjects_of_outcomes(
+    inbox: HistoryReader, events: Sequence[ReceivedOrStoredEvent]
+) -> list[Subject | None]:
+    """Return for each event that names no aggregate that of its command, and else None."""
+    command_ids = [
+        None
+        if "aggregate-id" in event.headers
+        else uuid_or_none(event.headers.get(CAUSATION_HEADER))
+        for event in events
+    ]
+    wanted_ids = [command_id for command_id in command_ids if command_id]
+    subjects = inbox.subjects_of(wanted_ids) if wanted_ids else {}
+    return [subjects.get(command_id) if command_id else None for command_id in command_ids]
 
 
 def describe_message(event: ReceivedOrStoredEvent) -> dict[str, Any]:

@@ -12,7 +12,9 @@ from starlette.responses import Response
 
 from domain.ids import AggregateId
 from persistence.engine.errors import PersistenceError
-from persistence.inbox.reader import CommandReader
+from persistence.inbox.encoding import Subject
+from persistence.inbox.history import HistoryReader
+from persistence.inbox.reader import CommandReader, HistoryRow
 from persistence.stored_messages import OutgoingMessage
 from worker.console.errors import RequestError
 from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
@@ -46,6 +48,7 @@ def stream_events(request: ConsoleRequest) -> Response:
         aggregate=_parse_aggregate_id(request),
         aggregate_type=request.field("aggregate_type"),
         correlation=request.field("correlation"),
+        inbox=HistoryReader(state.read_database, state.component_name),
     )
     _preload_recent_outcomes(state, listener)
     if not state.event_feed.add_listener(listener):
@@ -71,8 +74,13 @@ def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer)
     with suppress(PersistenceError):  # Live events need only the broker.
         for command in reversed(commands.newest(RECENT_OUTCOMES_TO_PRELOAD)):
             if command.outcome and not _is_unpublished_outcome(state, command.outcome):
-                listener.buffer_if_matching(command.outcome)
+                listener.buffer_if_matching(command.outcome, _subject_of_outcome(command))
     listener.dropped_count = 0
+
+
+def _subject_of_outcome(command: HistoryRow) -> Subject | None:
+    """Return the aggregate of a command whose outcome is no event, and so names none."""
+    return None if command.published_events else command.subject
 
 
 def _is_unpublished_outcome(state: ConsoleState, outcome: OutgoingMessage) -> bool:
@@ -109,7 +117,7 @@ def _drain_events_into_browser_update(
 ) -> dict[str, Any]:
     """Remove a page's buffered live events, and return them as one update for the browser.
 
-    The update is empty if there is neither an event nor a broker error to report.
+    The update is empty if there is no event, and no trouble has begun, lasts or has ended.
     """
     # The feed's thread may append meanwhile, so do not iterate over the buffer.
     buffered_count = len(listener.events)
@@ -118,10 +126,12 @@ def _drain_events_into_browser_update(
     ]
     dropped_count = listener.dropped_count
     listener.dropped_count = 0
-    if not events and not listener.broker_error:
+    trouble = listener.broker_error or listener.database_error
+    if not (events or trouble or listener.sent_trouble):
         return {}
+    listener.sent_trouble = trouble
     if not may_see_bodies:
         events = [redact_event(event) for event in events]
     for event in events:
         event["summary"] = events_module.summarise_event_body(event["body"], event["headers"])
-    return {"events": events, "missed": dropped_count, "trouble": listener.broker_error}
+    return {"events": events, "missed": dropped_count, "trouble": trouble}
