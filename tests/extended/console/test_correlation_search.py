@@ -18,7 +18,7 @@ from tests.support.databases import on_sqlite
 
 __all__ = ["articles", "client"]
 
-ONE = UUID("7d444840-9dc0-11d1-b245-5ffdce74fad2")
+ONE = UUID("c0ffee00-1a2b-4c3d-8e4f-a5b6c7d8e9f0")
 SPELLINGS = [str(ONE), ONE.hex, str(ONE).upper(), ONE.hex.upper(), f"{{{str(ONE).upper()}}}"]
 
 

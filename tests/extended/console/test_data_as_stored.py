@@ -36,7 +36,9 @@ def test_ids_states_events_and_rejections_are_not_masked(articles, client, name)
     articles.send(RESTOCK, {"sku": SKU, "quantity": "x"})
     for address in (ARTICLE, "/aggregates?type=article", f"/command?id={SKU}"):
         assert name in text_of(client, address)
-    for address in (ARTICLE, f"/command?id={added}", f"/command?id={rejected}", "/letters/1"):
+    (letter,) = rows(articles.database, dead_letters)
+    commands = [f"/command?id={command_id}" for command_id in (added, rejected)]
+    for address in (ARTICLE, *commands, f"/letters/{letter['id']}"):
         text = text_of(client, address)
         assert (SKU in text, "***" in text) == (True, False), address
     assert "***" not in client.get(ARTICLE).text
@@ -68,7 +70,7 @@ def test_a_reader_sees_no_more_after_a_user_with_bodies(articles):
 def test_the_editor_holds_the_stored_body(articles, client):
     register_url_passwords_for_masking(f"amqp://shop:{PASSWORD}@127.0.0.1:1")
     articles.send(ADD, {"sku": SKU, "key": "blue", "password": PASSWORD, "name": "a\u202e\x1b"})
-    page = client.get("/letters/1", headers=HTML).text
-    (editor,) = re.findall("<textarea.*?>(.*?)</textarea>", page, re.DOTALL)
     (letter,) = rows(articles.database, dead_letters)
+    page = client.get(f"/letters/{letter['id']}", headers=HTML).text
+    (editor,) = re.findall("<textarea.*?>(.*?)</textarea>", page, re.DOTALL)
     assert json.loads(unescape(editor)) == json.loads(letter["body"])
