@@ -76,6 +76,26 @@ class DeadLetterReader:
             query.order_by(_dead_letter_columns.id.desc()).limit(limit)
         )
 
+    def newest_correlated(
+        self, chosen: DeadLetterSelection, correlation_ids: Collection[str], limit: int
+    ) -> list[DeadLetterView]:
+        """Return the newest dead letters that have one of these correlation ids.
+
+        Args:
+            chosen: The criteria that the dead letters must also meet.
+            correlation_ids: The correlation ids, without spaces around them.
+            limit: The maximum number of dead letters.
+
+        Returns:
+            The dead letters. Large bodies are shortened; `find` returns the whole body.
+        """
+        stored_id = sa.func.trim(_dead_letter_columns.properties["correlation_id"].as_string())
+        letters = self._letters_matching_selection(chosen, stored_id.in_(sorted(correlation_ids)))
+        query = _SELECT_WITH_SHORTENED_BODY.where(*letters.conditions(limit, descending=True))
+        return self._fetch_dead_letter_views(
+            query.order_by(_dead_letter_columns.id.desc()).limit(limit)
+        )
+
     def oldest(
         self, chosen: DeadLetterSelection, limit: int, after: int | None = None
     ) -> list[DeadLetterView]:

@@ -236,7 +236,7 @@ def test_sending_without_a_broker_names_rabbitmq(client):
 def test_a_reader_gets_no_checkbox_and_no_link_that_is_forbidden(database):
     ReplayScenario(database).failed(1)
     store_wait_list(database, 2)
-    reader = ConsoleAccessToken("ann", frozenset({"read"}), "token-of-ann-0123456789")
+    reader = ConsoleAccessToken("ann", frozenset({"read", "catalogue"}), "token-of-ann-0123456789")
     with console(database, reader) as client:
         client.headers["authorization"] = f"Bearer {reader.secret}"
         links = ["/letters", "/waiting"]
