@@ -306,8 +306,9 @@ def amqp_properties_for_new_command(
 
 
 def utc_now_iso() -> str:
-    """Return the current UTC time in ISO 8601, with milliseconds."""
-    return datetime.now(UTC).isoformat(timespec="milliseconds")
+    """Return the current UTC time in ISO 8601, with microseconds."""
+    # A replay sorts by the times of first attempts, and several fit into a millisecond.
+    return datetime.now(UTC).isoformat(timespec="microseconds")
 
 
 def parse_correlation_header_names(text: str) -> tuple[str, ...]:

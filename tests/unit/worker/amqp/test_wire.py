@@ -332,10 +332,10 @@ def test_any_value_becomes_text_that_can_be_stored(value, limit):
     assert len(data) <= limit
 
 
-def test_times_in_headers_have_milliseconds_and_an_offset():
+def test_times_in_headers_have_microseconds_and_an_offset():
     text = utc_now_iso()
     assert datetime.fromisoformat(text).utcoffset().total_seconds() == 0
-    assert len(text) == len("2026-01-02T03:04:05.678+00:00")
+    assert len(text) == len("2026-01-02T03:04:05.678901+00:00")
 
 
 def test_a_new_command_says_its_version_and_who_is_to_be_answered():
