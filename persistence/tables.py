@@ -473,6 +473,7 @@ _OPERATION_COUNTER_COLUMNS = (
     "failed_again",
     "skipped",
     "cancelled",
+    "published",
 )
 
 #: Long-running operations and their progress: replays of dead letters, and snapshots.
@@ -494,21 +495,30 @@ operations = _table_with_serial_id(
     ),
     #: The progress of a snapshot. NULL for a replay.
     sa.Column("snapshot", OrjsonColumnType),
+    #: The ids of the dead letters that a replay was asked to send.
+    # It may be NULL in old rows.
+    sa.Column("letter_ids", sa.JSON),
     sa.Index(None, "component", "id"),
     sa.Index(
         "ix_operations_snapshots", "component", **_partial_index_options("snapshot IS NOT NULL")
     ),
 )
 
-#: The commands that a replay has sent, and is still waiting for.
+#: The commands and other messages that a replay has sent, and is still waiting for.
 operation_commands = sa.Table(
     "operation_commands",
     metadata,
-    #: The replay and the command.
+    #: The replay and the command. An event, a reply or a publication gets a random id.
     sa.Column("operation_id", sa.BigInteger, primary_key=True, autoincrement=False),
     sa.Column("command_id", sa.Uuid, primary_key=True),
     #: The cause of the dead letter that was replayed.
     sa.Column("fingerprint", sa.Text, nullable=False),
+    #: The row of such a message in `outbox`, or else in `outbox_publications`.
+    sa.Column("outbox_id", sa.BigInteger),
+    sa.Column("publication_id", sa.BigInteger),
+    #: When it first became a dead letter, as `attempts` has it, and the cause if it does so again.
+    sa.Column("first_failed_at", sa.Text),
+    sa.Column("failure", sa.Text),
 )
 
 #: Which sender uses which version of a command type, to tell when a version can be retired.

@@ -1,11 +1,12 @@
 """Read dead letters: in pages, by id, and in the order in which a replay sends them."""
 
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from io import BytesIO
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
@@ -13,6 +14,7 @@ from persistence.dead_letters.selection import (
     ALL_DEAD_LETTERS,
     DeadLetterSelection,
     SelectedDeadLetters,
+    dead_letter_not_on_hold_condition,
 )
 from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_CANCELLED,
@@ -32,7 +34,25 @@ from persistence.waiting.encoding import RetryHeaders, replay_order_in
 
 _dead_letter_columns = dead_letters.c
 _SELECT_WITH_SHORTENED_BODY = select_with_body(body_slice(0, TRUNCATED_BODY_BYTES))
-_replay_origin_header_column = replay_order_in(_dead_letter_columns.properties).label("origin")
+_REPLAY_POSITIONS_PER_QUERY = 200_000
+_SELECT_REPLAY_POSITIONS = sa.select(
+    _dead_letter_columns.id,
+    replay_order_in(_dead_letter_columns.properties),
+    _dead_letter_columns.attempts[0].as_string(),
+    _dead_letter_columns.died_at,
+)
+
+
+class LeftOut(NamedTuple):
+    """The numbers of selected dead letters that a replay leaves out. Each is counted once.
+
+    Attributes:
+        held: Their cause is on hold.
+        cancelled: They are commands that were cancelled.
+    """
+
+    held: int
+    cancelled: int
 
 
 class DeadLetterReader:
@@ -173,6 +193,26 @@ class DeadLetterReader:
         """
         return self._letters_matching_selection(chosen).count()
 
+    def count_left_out(self, chosen: DeadLetterSelection) -> LeftOut:
+        """Count the dead letters that meet the criteria, but that an operator's replay leaves out.
+
+        Args:
+            chosen: The criteria, without `but_held`.
+
+        Returns:
+            The numbers, by their reason.
+        """
+        if chosen.is_explicit:
+            return LeftOut(held=0, cancelled=0)
+        is_held = ~dead_letter_not_on_hold_condition(self._component_name)
+        if chosen.kind:
+            held = self._letters_matching_selection(chosen, is_held)
+            return LeftOut(held=held.count(), cancelled=0)
+        is_cancelled = _dead_letter_columns.kind == DEAD_LETTER_KIND_CANCELLED
+        held = self._letters_matching_selection(chosen, is_held, ~is_cancelled)
+        cancelled = self._letters_matching_selection(chosen, is_cancelled)
+        return LeftOut(held=held.count(), cancelled=cancelled.count())
+
     def last_id(self) -> int:
         """Look up the id of the newest dead letter, for example for a selection's `up_to`.
 
@@ -193,13 +233,15 @@ class DeadLetterReader:
         Returns:
             The ids, as `Replay` expects them.
         """
-        rows = self._letters_matching_selection(chosen).rows(
-            _replay_origin_header_column,
-            _dead_letter_columns.attempts,
-            _dead_letter_columns.died_at,
+        conditions = self._letters_matching_selection(chosen).conditions()
+        pages = paging.read_query_in_pages(
+            self._database,
+            _SELECT_REPLAY_POSITIONS.where(*conditions),
+            _REPLAY_POSITIONS_PER_QUERY,
+            _dead_letter_columns.id,
         )
-        positions = sorted((_replay_order_sort_key(row.origin, row), row.id) for row in rows)
-        return [letter_id for _, letter_id in positions]
+        positions = {row[0]: _replay_position(*row) for page in pages for row in page}
+        return sorted(positions, key=positions.__getitem__)
 
     def _letters_matching_selection(
         self, selection: DeadLetterSelection, *conditions: sa.ColumnElement[bool]
@@ -214,28 +256,35 @@ def replay_origin_header_for(letter: DeadLetterView) -> str:
     """Build the `retry-origin` header, which keeps a command's replay order if it fails again."""
     headers = letter.properties.get("headers")
     origin_header = RetryHeaders(headers).replay_order if isinstance(headers, dict) else None
-    first_attempt_at, first_letter_id = _replay_order_sort_key(origin_header, letter)
+    first_attempt = letter.attempts[0] if letter.attempts else None
+    first_attempt_at, first_letter_id = _replay_position(
+        letter.id, origin_header, first_attempt, letter.died_at
+    )
     return f"{first_attempt_at.isoformat()} {first_letter_id}"
 
 
-def _replay_order_sort_key(origin_header: object, letter: Any) -> tuple[datetime, int]:
+def _replay_position(
+    letter_id: int, origin_header: object, first_attempt: str | None, died_at: datetime
+) -> tuple[datetime, int]:
     """Return a command's sort key: the time of its first attempt, and its first dead letter's id.
 
-    The header of an earlier replay is preferred, then the list of attempts, then `died_at`.
+    The header of an earlier replay is preferred, then the first attempt, then `died_at`.
     """
-    header_time, _, header_id = str(origin_header).partition(" ")
-    candidates = [(header_time, header_id)]
-    if letter.attempts:
-        candidates.append((letter.attempts[0], ""))
-    for time_text, id_text in candidates:
-        try:
-            first_attempt_at = datetime.fromisoformat(time_text)
-            first_letter_id = int(id_text or letter.id)
-        except ValueError:  # a sender can write anything into a header
-            continue
-        if first_attempt_at.tzinfo:
-            return first_attempt_at, first_letter_id
-    return letter.died_at, letter.id
+    if origin_header:
+        time_text, _, id_text = str(origin_header).partition(" ")
+        with suppress(ValueError):  # A sender can write anything into a header.
+            return _parse_time(time_text), int(id_text or letter_id)
+    if first_attempt:
+        with suppress(ValueError):  # An exported dead letter can have been edited.
+            return _parse_time(first_attempt), letter_id
+    return died_at, letter_id
+
+
+def _parse_time(text: str) -> datetime:
+    time = datetime.fromisoformat(text)
+    if time.tzinfo is None:
+        raise ValueError(f"{text} has no time zone.")
+    return time
 
 
 def select_latest_cause(command_id: sa.ColumnElement[Any]) -> sa.Select[Any]:

@@ -15,6 +15,7 @@ from persistence.aggregates.reference import DeadMessage, has_id_in_field_or_hea
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, body_slice
 from persistence.engine import paging
 from persistence.engine.database import Database
+from persistence.operations.joins import select_letter_ids
 from persistence.search.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letter_groups, dead_letters
@@ -59,6 +60,7 @@ class DeadLetterSelection:
         up_to: The highest id, inclusive. Use it to exclude dead letters that arrive later.
         after: The lowest id, exclusive.
         but_held: Whether to exclude groups on hold and, unless `kind` is given, cancelled commands.
+        operation: The id of a replay. It selects the dead letters which that replay has not sent.
 
     Example:
         >>> selection = DeadLetterSelection(kind="failed", text="timeout")
@@ -78,6 +80,12 @@ class DeadLetterSelection:
     up_to: int | None = None
     after: int | None = None
     but_held: bool = False
+    operation: int | None = None
+
+    @property
+    def is_explicit(self) -> bool:
+        """Whether it names dead letters, a cause or a command, so that a replay leaves out none."""
+        return bool(self.ids or self.group or self.command)
 
     def conditions(self, component: str, dialect: sa.Dialect) -> list[sa.ColumnElement[bool]]:
         """Translate the criteria into SQL conditions on the table `dead_letters`.
@@ -110,6 +118,10 @@ class DeadLetterSelection:
                 conditions.append(_dead_letter_columns.kind != DEAD_LETTER_KIND_CANCELLED)
         if self.ids not in (None, ()):
             conditions.append(_dead_letter_columns.id.in_(self.ids))
+        if self.operation is not None:
+            asked_ids = select_letter_ids(dialect, component, self.operation)
+            # PostgreSQL expects few ids. Without IS TRUE it would look each one up in the index.
+            conditions.append(_dead_letter_columns.id.in_(asked_ids).is_(True))
         exact_criteria = [
             (_dead_letter_columns.kind, self.kind),
             (_dead_letter_columns.type, self.type),

@@ -5,20 +5,21 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any, NamedTuple
-from uuid import UUID
+from uuid import UUID, uuid4
 
-from sqlalchemy import Connection, Update, bindparam, func, or_, select
+from sqlalchemy import ColumnElement, Connection, Update, bindparam, case, func, or_, select
 from sqlalchemy.orm import Session
 
 from persistence.dead_letters.reader import select_latest_cause
 from persistence.engine.bulk import RowValues
-from persistence.engine.database import Database
+from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import PersistenceError, translate_driver_errors
 from persistence.inbox.joins import INBOX_STATUS, join_ended
 from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.operations import states
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
+from persistence.outbox.replayed import OutboxPlace, is_unsent
 from persistence.search.personal_data import RedactableData
 from persistence.tables import operation_commands, operations
 from persistence.waiting.reports.reader import task_types_among
@@ -32,15 +33,23 @@ _RUNNING_SNAPSHOT_SQL_CONDITIONS = (
     operations.c.state == states.RUNNING,
 )
 
+_PUBLISHED = "published"  # the status of a message that the relay has not refused again
 _replayed_id = operation_commands.c.command_id
-_select_results = select(
-    _replayed_id, INBOX_STATUS, select_latest_cause(_replayed_id).label("failure")
+_place_columns = operation_commands.c["outbox_id", "publication_id"]
+_is_message = operation_commands.c.first_failed_at.is_not(None)
+_message_failure = operation_commands.c.failure
+_status = case(
+    (_message_failure.is_not(None), FAILED), (_is_message, _PUBLISHED), else_=INBOX_STATUS
 )
+_failure = func.coalesce(_message_failure, select_latest_cause(_replayed_id).scalar_subquery())
+_select_results = select(_replayed_id, _status.label("status"), _failure.label("failure"))
 _SELECT_FINISHED_REPLAYED_COMMANDS = (
     join_ended(_select_results, _replayed_id)
     .where(operation_commands.c.operation_id == bindparam("operation"))
+    .where(~is_unsent(*_place_columns))
     .limit(REPLAY_RESULTS_PER_TRANSACTION)
 )
+_SMALL_OPERATION_COLUMNS = [each for each in operations.c if each is not operations.c.letter_ids]
 
 OPERATION_PERSONAL_DATA = RedactableData(operations)
 
@@ -49,8 +58,8 @@ OPERATION_PERSONAL_DATA = RedactableData(operations)
 class Operation:
     """The progress of a replay of dead letters, or of a snapshot.
 
-    A replayed event or reply has no result, so it counts only as `sent`. So does a subscribed event
-    that is a duplicate or causes no command, and a command that waits for a date in the future.
+    A subscribed event that is a duplicate or causes no command has no result, so it counts only as
+    `sent`. So does a command that waits for a date in the future.
 
     The fields are the keys of `dead operations --json`. A terminal shows `waiting` as "on the way",
     `skipped` as "could not be sent", and `cancelled` as "not sent". If `waiting` does not fall,
@@ -72,10 +81,11 @@ class Operation:
         sent: The number that were sent, and deleted.
         applied: The number of sent commands that were applied.
         rejected: The number of sent commands that the domain rejected.
-        failed_again: The number of sent commands that became dead letters again.
+        failed_again: The number of sent commands and other messages that became dead letters again.
         skipped: The number of dead letters that could not be sent. They are kept.
         cancelled: The number of dead letters that the replay did not reach. They are kept.
-        waiting: The number of sent commands whose result has not been counted yet.
+        waiting: The number of sent commands and other messages whose result is not counted yet.
+        published: The number of sent events, replies and publications that the relay has published.
     """
 
     id: int
@@ -92,6 +102,12 @@ class Operation:
     skipped: int
     cancelled: int
     waiting: int
+    published: int = 0
+
+    @property
+    def is_snapshot(self) -> bool:
+        """Whether it is a snapshot, and not a replay."""
+        return "queue" in self.selection
 
 
 class ReplayedCommand(NamedTuple):
@@ -99,6 +115,25 @@ class ReplayedCommand(NamedTuple):
 
     command_id: UUID
     fingerprint: str
+
+
+class ReplayedMessage(NamedTuple):
+    """An event, a reply or a publication that a replay has returned to the outbox."""
+
+    place: OutboxPlace
+    fingerprint: str
+    first_failed_at: str
+
+
+type Replayed = ReplayedCommand | ReplayedMessage
+
+
+class Awaited(NamedTuple):
+    """What a replay still waits for. The messages include the publications."""
+
+    command_count: int
+    message_count: int
+    publication_count: int
 
 
 class SnapshotRequest(NamedTuple):
@@ -135,13 +170,16 @@ class OperationStore:
         self._database = database
         self._component_name = component
 
-    def begin(self, actor: str, selection: dict[str, Any], asked: int) -> int:
+    def begin(
+        self, actor: str, selection: dict[str, Any], asked: int, letter_ids: Sequence[int] = ()
+    ) -> int:
         """Record the start of a replay.
 
         Args:
             actor: The name of the person or program that starts it.
             selection: The criteria of the replay, as JSON values. They are only displayed.
             asked: The number of dead letters to be sent.
+            letter_ids: Their ids, for `DeadLetterSelection.operation`.
 
         Returns:
             The id of the new operation.
@@ -152,6 +190,7 @@ class OperationStore:
             "actor": actor,
             "selection": selection,
             "asked": asked,
+            "letter_ids": sorted(letter_ids),
         }
         with translate_driver_errors(), self._database.engine.begin() as connection:
             return insert_replay_or_snapshot_row(connection, now, row)
@@ -222,7 +261,7 @@ class OperationStore:
         waiting_count = select(func.count()).where(
             _replayed_command_columns.operation_id == operations.c.id
         )
-        query = select(operations, waiting_count.label("waiting"))
+        query = select(*_SMALL_OPERATION_COLUMNS, waiting_count.label("waiting"))
         query = query.where(operations.c.component == self._component_name)
         if before is not None:
             query = query.where(operations.c.id < before)
@@ -274,13 +313,13 @@ def insert_replay_or_snapshot_row(
 
 
 def record_replayed_messages(
-    session: Session, operation_id: int, messages: Collection[ReplayedCommand | None]
+    session: Session, operation_id: int, messages: Collection[Replayed | None]
 ) -> None:
     """Add messages to a replay's sent count, in the transaction that sends them.
 
-    None stands for a message whose result the replay does not count, such as an event or a reply.
+    None stands for a message whose result the replay does not count, such as a dated command.
     """
-    rows = [{"operation_id": operation_id, **command._asdict()} for command in messages if command]
+    rows = [_awaited_row(operation_id, message) for message in messages if message]
     with translate_driver_errors():
         if rows:
             session.execute(operation_commands.insert(), rows)
@@ -289,15 +328,59 @@ def record_replayed_messages(
             raise _missing_operation_error(operation_id)
 
 
+def _awaited_row(operation_id: int, sent: Replayed) -> RowValues:
+    row = dict.fromkeys(operation_commands.c.keys()) | {"operation_id": operation_id}
+    if isinstance(sent, ReplayedCommand):
+        return row | sent._asdict()
+    details = {"fingerprint": sent.fingerprint, "first_failed_at": sent.first_failed_at}
+    # One command may have caused several messages, so its id is no key for them.
+    return row | sent.place._asdict() | details | {"command_id": uuid4()}
+
+
+def read_first_failures(
+    transaction: Transaction, places: Collection[OutboxPlace]
+) -> dict[OutboxPlace, str]:
+    """Return when each of these messages first became a dead letter, if a replay has sent it."""
+    query = select(*_place_columns, _replayed_command_columns.first_failed_at)
+    rows = transaction.read(query.where(_is_at_any(places)), {})
+    return {OutboxPlace(row.outbox_id, row.publication_id): row.first_failed_at for row in rows}
+
+
+def record_message_failure(transaction: Transaction, place: OutboxPlace, cause: str) -> None:
+    """Tell its replay that a message is a dead letter again, in the transaction that makes one."""
+    update = operation_commands.update().where(_is_at_any([place])).values(failure=cause)
+    with translate_driver_errors():
+        transaction.execute(update, {})
+
+
+def _is_at_any(places: Collection[OutboxPlace]) -> ColumnElement[bool]:
+    outbox_ids = [place.outbox_id for place in places if place.outbox_id]
+    publication_ids = [place.publication_id for place in places if place.publication_id]
+    return or_(
+        _replayed_command_columns.outbox_id.in_(outbox_ids),
+        _replayed_command_columns.publication_id.in_(publication_ids),
+    )
+
+
+def count_awaited(database: Database, operation_id: int) -> Awaited:
+    """Count what a replay has sent, and whose result is not counted yet."""
+    outbox_id, publication_id = _place_columns
+    query = select(func.count(), func.count(outbox_id), func.count(publication_id))
+    query = query.where(_replayed_command_columns.operation_id == operation_id)
+    ((count, outbox_count, publication_count),) = database.read(query)
+    message_count = outbox_count + publication_count
+    return Awaited(count - message_count, message_count, publication_count)
+
+
 def tally_finished_replayed_commands(
     database: Database, component_name: str, operation_id: int
 ) -> list[Any]:
-    """Add the replayed commands that have ended since the last call to an operation's counts.
+    """Add the replayed commands and messages that have ended to an operation's counts.
 
-    Each command is counted once, even if several processes call this at the same time.
+    Each is counted once, even if several processes call this at the same time.
 
     Returns:
-        A row for each counted command, with `command_id`, `status` and `failure` (the cause).
+        A row for each that was counted, with `command_id`, `status` and `failure` (the cause).
     """
     counted: list[Any] = []
     parameters = {"operation": operation_id, "component": component_name}
@@ -317,10 +400,10 @@ def tally_finished_replayed_commands(
             counts = Counter(row.status for row in ended)
             add_counts = _build_operation_update(
                 operation_id,
-                seen_at=database.now(),
                 applied=operations.c.applied + counts[APPLIED],
                 rejected=operations.c.rejected + counts[REJECTED],
                 failed_again=operations.c.failed_again + counts[FAILED],
+                published=operations.c.published + counts[_PUBLISHED],
             )
             connection.execute(add_counts)
         counted += ended
@@ -363,6 +446,8 @@ def _operation_from_row(row: Any, abandoned_before: datetime) -> Operation:
     # A replay dies with its process, whereas the next relay continues a snapshot.
     if row.state == states.RUNNING and row.snapshot is None and row.seen_at < abandoned_before:
         values["state"] = states.BROKEN_OFF
+        values["reason"] = states.REASON_ABANDONED
+        values["cancelled"] = row.asked - row.sent - row.skipped
     return Operation(**values)
 
 

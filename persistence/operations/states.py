@@ -10,6 +10,7 @@ CANCELLED: Final = "cancelled"  # an operator has interrupted the operation
 BROKEN_OFF: Final = "broken off"  # the process has died, or has lost the database
 
 REASON_CANCELLED_BY_OPERATOR = "An operator cancelled it."
+REASON_ABANDONED = "The process that ran it has ended, or has lost the database."
 
 
 # An operation that has reported no progress for this long counts as abandoned.

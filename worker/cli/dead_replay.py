@@ -2,11 +2,13 @@
 
 import sys
 from collections.abc import Collection
+from functools import partial
 from typing import IO, Any
 
 import click
 
 from persistence.config.project import cli_program_name
+from persistence.dead_letters.reader import LeftOut
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.operations import states
@@ -24,6 +26,7 @@ from worker.operations import correcting, letters, tasks
 from worker.operations.actions import OperatorActions
 from worker.operations.foreign_events import is_read_raw, stored_foreign_event
 from worker.operations.replay_dates import describe_dated_commands
+from worker.operations.replay_obstacles import find_replay_obstacle
 from worker.operations.replaying import SingleReplayResult
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import escape_line, pretty_json
@@ -61,16 +64,30 @@ def replay_dead_letters(
             _replay_one(actions, ids[0])
             return
 
-        selection, existing_ids = actions.select_for_replay(selection)
+        selection, selected_ids = actions.select_for_replay(selection)
         # Unknown ids are included, so that they are reported instead of being ignored.
-        unknown_ids = sorted(set(ids) - set(existing_ids))
-        letter_ids = [*unknown_ids, *existing_ids][:first]
+        letter_ids = [*_unknown_ids(actions, set(ids) - set(selected_ids)), *selected_ids][:first]
+        _print_left_out(actions.letters.count_left_out(selection))
         if dry_run:
             _print_replay_preview(actions, letter_ids)
         elif letter_ids:
             _replay_in_batches(actions, selection, letter_ids, rate)
         else:
             click.echo("No dead letters to replay.")
+
+
+def _unknown_ids(actions: OperatorActions, ids: set[int]) -> list[int]:
+    known_ids = {letter.id for letter in actions.letters.find_many(list(ids))}
+    return sorted(ids - known_ids)
+
+
+def _print_left_out(left_out: LeftOut) -> None:
+    if left_out.held:
+        held = format_count_with_noun(left_out.held, "dead letter")
+        click.echo(f"The replay leaves out {held} whose cause is on hold; see --group.")
+    if left_out.cancelled:
+        cancelled = format_count_with_noun(left_out.cancelled, "cancelled command")
+        click.echo(f"The replay leaves out {cancelled}; see --kind cancelled.")
 
 
 def _replay_one(actions: OperatorActions, letter_id: int) -> None:
@@ -203,7 +220,8 @@ def _replay_in_batches(
         _warn_if_tasks_cannot_run(actions, task_counts)
     if len(letter_ids) > 1:
         require_confirmation(f"Replay {format_count_with_noun(len(letter_ids), 'dead letter')}?")
-    with show_replay_or_snapshot_progress(has_tasks=bool(task_counts)) as progress:
+    find_obstacle = partial(find_replay_obstacle, *actions.scope)
+    with show_replay_or_snapshot_progress(find_obstacle, has_tasks=bool(task_counts)) as progress:
         _, replay = actions.replay(selection, letter_ids, progress.report, rate)
         progress.on_interrupt(replay.cancel)
         operation = replay.finish()
@@ -220,6 +238,7 @@ def _replay_in_batches(
     click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
-    without_result = len(replay.dropped) + len(replay.dates) + len(replay.outgoing_ids)
-    if operation.applied + operation.rejected + without_result < operation.asked:
+    without_result = len(replay.dropped) + len(replay.dates)
+    with_result = operation.applied + operation.rejected + operation.published
+    if with_result + without_result < operation.asked:
         sys.exit(1)

@@ -21,6 +21,9 @@ STALL_WARNING_SECONDS = 10.0
 _OPERATION_LIST_COLUMNS = ("id", "began_at", "result", "selection", "state")
 _FILTER_KEYS_HIDDEN_FROM_LIST = ("up_to", "correlation_id", "headers")
 
+# Returns why the operation with this id makes no progress, if that is known.
+ObstacleLookup = Callable[[int], str | None]
+
 
 def list_operations(limit: int, before: int | None) -> None:
     """Print one page of replays and snapshots, newest first."""
@@ -58,27 +61,32 @@ def summarize_replay_or_snapshot(operation: replays.Operation) -> str:
 
 def _describe_operation_counts(operation: replays.Operation) -> str:
     """Return the counts of a replay or snapshot, such as `3 of 4 applied, 1 rejected`."""
-    is_snapshot = "queue" in operation.selection
-    if is_snapshot:
+    if operation.is_snapshot:
         count = format_count_with_noun(operation.sent, "aggregate")
         return f"{count} sent to {operation.selection['queue']}"
     other_counts = {
+        "published": operation.published,
         "rejected": operation.rejected,
         "failed again": operation.failed_again,
         "on the way": operation.waiting,
         "could not be sent": operation.skipped,
         "not sent": operation.cancelled,
     }
-    parts = [f"{operation.applied} of {operation.asked} applied"]
+    if operation.published and not operation.applied:
+        parts = [f"{other_counts.pop('published')} of {operation.asked} published"]
+    else:
+        parts = [f"{operation.applied} of {operation.asked} applied"]
     parts += [f"{count} {label}" for label, count in other_counts.items() if count]
     return ", ".join(parts)
 
 
 @contextmanager
-def show_replay_or_snapshot_progress(*, has_tasks: bool = False) -> Iterator[ProgressPrinter]:
+def show_replay_or_snapshot_progress(
+    find_obstacle: ObstacleLookup = lambda _operation_id: None, *, has_tasks: bool = False
+) -> Iterator[ProgressPrinter]:
     """Yield the progress printer of a replay or snapshot, and pass Ctrl-C to it."""
     with printing.progress_bar(printing.console) as update_bar:
-        reporter = ProgressPrinter(update_bar, has_tasks=has_tasks)
+        reporter = ProgressPrinter(update_bar, find_obstacle, has_tasks=has_tasks)
         previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
         try:
             yield reporter
@@ -89,13 +97,20 @@ def show_replay_or_snapshot_progress(*, has_tasks: bool = False) -> Iterator[Pro
 class ProgressPrinter:
     """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
-    def __init__(self, update_bar: printing.ProgressBarUpdateCallback, *, has_tasks: bool) -> None:
+    def __init__(
+        self,
+        update_bar: printing.ProgressBarUpdateCallback,
+        find_obstacle: ObstacleLookup,
+        *,
+        has_tasks: bool,
+    ) -> None:
+        self._find_obstacle = find_obstacle
         self._has_tasks = has_tasks
         self._update_bar = update_bar
         self._has_bar = printing.console.is_terminal
         self._is_interrupted = False
         self._cancel: Callable[[], None] = lambda: None
-        self._last_sent_count: int | None = None
+        self._last_sent_count = 0
         self._was_stalled = False
 
     def on_interrupt(self, cancel: Callable[[], None]) -> None:
@@ -135,9 +150,10 @@ class ProgressPrinter:
     def _warn_about_stall(self, operation: replays.Operation) -> None:
         warning = f"No progress for {STALL_WARNING_SECONDS:.0f} seconds"
         if operation.waiting:
-            warning += f", with {format_count_with_noun(operation.waiting, 'command')} pending"
-        self._print(f"{warning}. Check that a relay and a consumer are running.")
-        if self._has_tasks:
+            warning += f", with {format_count_with_noun(operation.waiting, 'message')} pending"
+        obstacle = self._find_obstacle(operation.id)
+        self._print(f"{warning}. {obstacle or 'Check that a relay and a consumer are running.'}")
+        if self._has_tasks and not obstacle:
             self._print("Tasks need a task process instead, and each may take its whole timeout.")
         self._print("Ctrl-C stops the operation, but does not recall messages that were sent.")
 

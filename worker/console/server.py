@@ -9,6 +9,7 @@ from typing import ClassVar, cast
 
 import h11
 import uvicorn
+from starlette.concurrency import run_in_threadpool
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
 from worker.console import application
@@ -30,6 +31,15 @@ READ_BUFFER_BYTES = 2**10
 
 
 class _Server(uvicorn.Server):
+    def __init__(self, state: ConsoleState) -> None:
+        super().__init__(build_uvicorn_config(state))
+        self._replays = state.replays
+
+    async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
+        # Replays would go on sending while uvicorn waits for the open connections.
+        await run_in_threadpool(self._replays.stop_all)
+        await super().shutdown(sockets)
+
     async def serve(self, sockets: list[socket.socket] | None = None) -> None:
         await super().serve(sockets)
         # An older uvicorn does not shut down if the signal has come while it was starting.
@@ -48,7 +58,7 @@ def serve_web_console(
     family = socket.AF_INET6 if ":" in console_settings.host else socket.AF_INET
     address = (console_settings.host, console_settings.port)
     with socket.create_server(address, family=family) as listening_socket:
-        server = _Server(build_uvicorn_config(ConsoleState(settings, console_settings)))
+        server = _Server(ConsoleState(settings, console_settings))
         # uvicorn raises the signal again after its shutdown. These handlers make that harmless.
         for signal_number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(signal_number, server.handle_exit)

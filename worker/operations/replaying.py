@@ -17,6 +17,7 @@ from persistence.operations import states
 from persistence.operations.replays import (
     Operation,
     OperationStore,
+    ReplayedCommand,
     replayed_task_types,
     tally_finished_replayed_commands,
 )
@@ -79,15 +80,18 @@ class Replay:
     result is recorded, and its follow-ups are not awaited. If tasks cannot run, the replay stops
     after 5 seconds, and those that it has sent keep waiting.
 
+    An event, a reply or a publication has ended when the relay has published it, or has made a dead
+    letter of it again. So these need a running relay.
+
     Otherwise each dead letter is treated as by `replay_dead_letter`.
 
     Args:
         component: The component that owns the dead letters.
         ids: The ids of the dead letters in the order of sending, as
             `DeadLetterReader.ids_in_replay_order` returns them.
-        watch: Called after each change, and regularly while the replay waits, with the
-            `Operation` and the seconds since the last change. It can raise `KeyboardInterrupt`
-            to cancel the replay.
+        watch: Called before anything is sent, after each change, and regularly while the replay
+            waits, with the `Operation` and the seconds for which it has awaited a result. It can
+            raise `KeyboardInterrupt` to cancel the replay.
         rate: The maximum number of dead letters per second.
 
     Attributes:
@@ -97,7 +101,7 @@ class Replay:
         dates: The future dates for which commands wait, by the ids of their dead letters. These
             count only as `sent`, too.
         outgoing_ids: The dead letters of events, replies and publications that have returned to the
-            outbox. So do these.
+            outbox.
 
     Example:
         >>> replay = Replay(component, ids, watch=lambda operation, idle_seconds: None)
@@ -124,6 +128,7 @@ class Replay:
         self._known_causes: set[str] = set()  # of the sent dead letters, and of new failures
         self._operation_id = 0
         self._is_cancelled = False
+        self._last_keepalive_at = monotonic()
         self.left: dict[int, str] = {}
         self.dropped: dict[int, str] = {}
         self.dates: dict[int, datetime] = {}
@@ -158,7 +163,8 @@ class Replay:
         Raises:
             PersistenceError: The database failed.
         """
-        self._operation_id = self._operations.begin(actor, selection, len(self._letter_ids))
+        letter_ids = self._letter_ids
+        self._operation_id = self._operations.begin(actor, selection, len(letter_ids), letter_ids)
         return self._operation_id
 
     def finish(self) -> Operation:
@@ -209,9 +215,6 @@ class Replay:
             remarks.append(f"Deleted {letters} of events that are duplicates or cause no command.")
         if self.dates:
             remarks.append(describe_dated_commands(len(self.dates)))
-        if self.outgoing_ids:
-            messages = format_count_with_noun(len(self.outgoing_ids), "message")
-            remarks.append(f"Put {messages} back for the relay to publish.")
         return " ".join(remarks) or None
 
     def _record_end(self, state: str, reason: str | None) -> None:
@@ -247,18 +250,29 @@ class Replay:
                 self._wait_until(started_at + letter_count / self._max_per_second)
             letter_count += len(batch)
             for ids_of_transaction in self._letters.batches(batch):
-                if self._is_cancelled:
-                    raise StopRequested
-                commands = resender.send(ids_of_transaction)
-                self._known_causes.update(command.fingerprint for command in commands)
+                self._check_in()
+                sent = resender.send(ids_of_transaction)
+                self._known_causes.update(each.fingerprint for each in sent)
             self._operations.update(self._operation_id, skipped=len(self.left))
             recurring_cause = self._wait_for_batch_results()
             if recurring_cause:
                 return recurring_cause
         return None
 
+    def _check_in(self, idle_seconds: float = 0.0) -> Operation:
+        """Keep the replay's row alive, and report its progress. Raises `StopRequested` if asked."""
+        if monotonic() - self._last_keepalive_at > REPLAY_ROW_KEEPALIVE_SECONDS:
+            self._operations.update(self._operation_id)
+            self._last_keepalive_at = monotonic()
+        operation = self._operations.find(self._operation_id)
+        self._report_progress(operation, idle_seconds)
+        if self._is_cancelled:
+            raise StopRequested
+        return operation
+
     def _wait_until(self, moment: float) -> None:
-        while not self._is_cancelled and (seconds := moment - monotonic()) > 0:
+        while (seconds := moment - monotonic()) > 0:
+            self._check_in()
             sleep(min(seconds, MAX_REPLAY_RESULT_POLL_SECONDS))
 
     def _batch_sizes(self) -> Iterator[int]:
@@ -281,11 +295,9 @@ class Replay:
         recurring_cause = None
         poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
         last_change_at = monotonic()
-        last_keepalive_at = last_change_at
         last_process_check_at = last_change_at
         while True:
-            operation = self._operations.find(self._operation_id)
-            self._report_progress(operation, monotonic() - last_change_at)
+            operation = self._check_in(monotonic() - last_change_at)
             if not operation.waiting:
                 return recurring_cause
             results = tally_finished_replayed_commands(
@@ -305,9 +317,6 @@ class Replay:
                 last_process_check_at = monotonic()
             sleep(poll_interval)
             poll_interval = min(poll_interval * 1.5, MAX_REPLAY_RESULT_POLL_SECONDS)
-            if monotonic() - last_keepalive_at > REPLAY_ROW_KEEPALIVE_SECONDS:
-                self._operations.update(self._operation_id)
-                last_keepalive_at = monotonic()
 
     def _why_tasks_cannot_run(self) -> str | None:
         scope = (self._component.database, self._component_name)
@@ -370,9 +379,9 @@ def replay_single_letter(
     selection: dict[str, Any] = {"ids": [letter_id]}
     if body is not None:
         selection["corrected"] = True
-    operation_id = operations.begin(actor, selection, asked=1)
+    operation_id = operations.begin(actor, selection, asked=1, letter_ids=[letter_id])
     resender = DeadLetterResender(component, operation_id, corrected_body=body)
-    commands = resender.send([letter_id])
+    commands = [each for each in resender.send([letter_id]) if isinstance(each, ReplayedCommand)]
     skip_reason = resender.skip_reasons.get(letter_id)
     drop_reason = resender.drop_reasons.get(letter_id)
     date = resender.dates.get(letter_id)

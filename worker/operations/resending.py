@@ -7,12 +7,17 @@ from uuid import UUID
 
 from persistence.batches.batch import Batch
 from persistence.dead_letters.reader import replay_origin_header_for
-from persistence.dead_letters.store import PUBLICATION_PROPERTY, DeadLetterView
+from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.errors import ConcurrentWrite
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.operations.replays import ReplayedCommand, record_replayed_messages
+from persistence.operations.replays import (
+    Replayed,
+    ReplayedCommand,
+    ReplayedMessage,
+    record_replayed_messages,
+)
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import CommandAttempt, LastAttempt, NewWaitingCommand, Reason
 from worker.component import Component
@@ -26,7 +31,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.older_releases import message_matches_stored_digest
 from worker.processing.recorder import Recorder, last_error_of
 from worker.processing.wait_lists import wait_list_key
-from worker.relay.unsendable import publication_in, return_dead_letter_to_outbox
+from worker.relay.unsendable import return_to_outbox
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -56,19 +61,19 @@ class DeadLetterResender:
     dates: dict[int, datetime] = field(default_factory=dict)
     outgoing_ids: set[int] = field(default_factory=set)
 
-    def send(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
-        """Resend dead letters in one transaction, or singly on a conflict. Return the commands."""
+    def send(self, letter_ids: Sequence[int]) -> list[Replayed]:
+        """Resend dead letters in one transaction, or singly on a conflict. Return what was sent."""
         try:
             return self._send_in_one_transaction(letter_ids)
         except ConcurrentWrite:
             if len(letter_ids) == 1:
                 # The second try sees the changes of the transaction that it collided with.
                 return self._send_in_one_transaction(letter_ids)
-            return [command for letter_id in letter_ids for command in self.send([letter_id])]
+            return [each for letter_id in letter_ids for each in self.send([letter_id])]
 
-    def _send_in_one_transaction(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
+    def _send_in_one_transaction(self, letter_ids: Sequence[int]) -> list[Replayed]:
         prepared: dict[int, tuple[DeadLetterView, DecodedMessage | None]] = {}
-        sent: dict[int, ReplayedCommand | None] = {}
+        sent: dict[int, Replayed | None] = {}
         skip_reasons: dict[int, str] = {}
         drop_reasons: dict[int, str] = {}
         dates: dict[int, datetime] = {}
@@ -97,8 +102,11 @@ class DeadLetterResender:
                         drop_reasons[letter_id] = drop_reason
                         sent[letter_id] = None
                         continue
-                    date = future_date(self.component, letter, decoded) if decoded else None
-                    sent[letter_id] = self._store_as_waiting_or_in_outbox(
+                    if decoded is None:
+                        sent[letter_id] = self._store_in_outbox(batch, letter)
+                        continue
+                    date = future_date(self.component, letter, decoded)
+                    sent[letter_id] = self._store_as_waiting(
                         batch, letter, decoded, key, due_at, date
                     )
                     if date:
@@ -130,22 +138,21 @@ class DeadLetterResender:
             return None
         return kept_aggregate_key(letter) or wait_list_key(self.component, decoded)
 
-    def _store_as_waiting_or_in_outbox(
+    def _store_in_outbox(self, batch: Batch, letter: DeadLetterView) -> ReplayedMessage:
+        place = return_to_outbox(self.component, batch, letter)
+        first_failed_at = letter.attempts[0] if letter.attempts else letter.died_at.isoformat()
+        return ReplayedMessage(place, _cause_of(letter), first_failed_at)
+
+    def _store_as_waiting(
         self,
         batch: Batch,
         letter: DeadLetterView,
-        decoded: DecodedMessage | None,
+        decoded: DecodedMessage,
         wait_list: UUID | None,
         due_at: datetime,
         date: datetime | None,
-    ) -> ReplayedCommand | None:
-        """Store a command for its date or in its wait list, or any other message in the outbox."""
-        if decoded is None and PUBLICATION_PROPERTY in letter.properties:
-            batch.publications.add(publication_in(self.component, letter), batch.now())
-            return None
-        if decoded is None:
-            return_dead_letter_to_outbox(batch, letter.type or "", letter.body, letter.properties)
-            return None
+    ) -> ReplayedCommand:
+        """Store a command for its date or in its wait list."""
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(batch, letter, decoded)
@@ -173,12 +180,14 @@ class DeadLetterResender:
             batch.waiting.schedule(new, wait_list, date)
         else:
             batch.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
-        cause = letter.fingerprint
-        if not cause:  # An old dead letter lacks it.
-            cause = hash_dead_letter_cause(
-                letter.kind, letter.type, letter.reason, letter.traceback
-            )
-        return ReplayedCommand(entry.command_id, cause)
+        return ReplayedCommand(entry.command_id, _cause_of(letter))
+
+
+def _cause_of(letter: DeadLetterView) -> str:
+    """Return the id of a dead letter's cause, which an old one lacks."""
+    return letter.fingerprint or hash_dead_letter_cause(
+        letter.kind, letter.type, letter.reason, letter.traceback
+    )
 
 
 def _why_letter_is_dropped(

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 from uuid import UUID
 
@@ -13,8 +14,11 @@ from persistence.dead_letters.store import (
     PUBLICATION_PROPERTY,
     DeadLetter,
     DeadLetterView,
+    masked_dead_letter_columns,
 )
+from persistence.operations.replays import read_first_failures, record_message_failure
 from persistence.outbox.publications import EncodedPublication, PublicationRow
+from persistence.outbox.replayed import OutboxPlace, return_message, return_publication
 from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from schemas.codec import uuid_or_none
@@ -37,6 +41,36 @@ def is_outgoing(properties: Mapping[str, Any]) -> bool:
     return _SENT_AS_PROPERTY in properties or PUBLICATION_PROPERTY in properties
 
 
+def return_to_outbox(component: Component, batch: Batch, letter: DeadLetterView) -> OutboxPlace:
+    """Put the event, reply or publication of a dead letter back for the relay.
+
+    Raises:
+        NotReplayable: It is a publication that cannot be sent.
+    """
+    scope = (batch.transaction, component.settings.component_name)
+    properties = letter.properties
+    if PUBLICATION_PROPERTY in properties:
+        return return_publication(*scope, publication_in(component, letter), batch.now())
+    content = {"type": letter.type or "", "body": letter.body.decode()}
+    message = OutgoingMessage.from_stored(properties | content)
+    aggregate_id = uuid_or_none(properties["aggregate_id"])
+    return return_message(*scope, message, properties["reply_to"], aggregate_id)
+
+
+def _add_dead_letters(batch: Batch, letters: Mapping[OutboxPlace, DeadLetter]) -> None:
+    """Store the dead letters of deleted rows, and tell the replays that had sent any of them."""
+    first_failures = read_first_failures(batch.transaction, letters.keys())
+    for place, letter in letters.items():
+        if place not in first_failures:
+            batch.dead_letters.add(letter)
+            continue
+        # The next replay sorts by the first of these, so the message keeps its place in the order.
+        attempts = [first_failures[place], batch.now().isoformat()]
+        batch.dead_letters.add(replace(letter, attempts=attempts))
+        cause = masked_dead_letter_columns(letter)["fingerprint"]
+        record_message_failure(batch.transaction, place, cause)
+
+
 # Events and replies
 
 
@@ -53,21 +87,12 @@ def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str
     with component.open_batch() as batch:
         if not batch.outbox.delete_by_ids([row.id]):
             return False
-        batch.dead_letters.add(dead_letter)
+        _add_dead_letters(batch, {OutboxPlace(outbox_id=row.id): dead_letter})
         batch.commit()
     log_event = f"this {kind} cannot be sent and is set aside"
     short_reason = reason.partition(":")[0]  # The rest may contain a sender's data.
     log.error(**outgoing_message_log_line(component, row, log_event, reason=short_reason))
     return True
-
-
-def return_dead_letter_to_outbox(
-    batch: Batch, type: str, body: bytes, properties: dict[str, Any]
-) -> None:
-    """Put an event or reply that became an unsendable dead letter back into the outbox."""
-    message = OutgoingMessage.from_stored({**properties, "type": type, "body": body.decode()})
-    aggregate_id = uuid_or_none(properties["aggregate_id"])
-    batch.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 
 
 def _dead_letter_properties_of_row(row: OutboxRow, kind: str) -> dict[str, Any]:
@@ -91,8 +116,11 @@ def set_publications_aside(
     """Replace publications by dead letters, and return how many of them were still there."""
     with component.open_batch() as batch:
         removed = batch.publications.remove(rows)
-        for row in removed:
-            batch.dead_letters.add(_to_dead_letter(row.publication, reason))
+        letters = {
+            OutboxPlace(publication_id=row.id): _to_dead_letter(row.publication, reason)
+            for row in removed
+        }
+        _add_dead_letters(batch, letters)
         batch.commit()
     return len(removed)
 

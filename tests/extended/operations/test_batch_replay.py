@@ -252,7 +252,7 @@ def test_a_rate_is_kept(scenario, monkeypatch):
 
     replaying.Replay(scenario.component, ids, watch, rate=2).run("ann", {})
     assert scenario.sizes() == [1, 2, 2, 2]
-    assert sent_at == pytest.approx({1: 0, 3: 0.5, 5: 1.5, 7: 2.5})
+    assert sent_at == pytest.approx({0: 0, 1: 0, 3: 0.5, 5: 1.5, 7: 2.5})
 
 
 def test_a_replay_that_is_cancelled_while_it_keeps_its_rate_sends_no_more(scenario, monkeypatch):
@@ -343,7 +343,8 @@ def test_an_event_is_put_back_and_counts_as_sent(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(dead_letters.update().values(properties=event, type="thing.Updated"))
         connection.execute(outbox.delete())
-    assert counts(scenario.replay([letter_id])) == {"asked": 1, "sent": 1}
+    replay_dead_letter(scenario.component, letter_id, "ann")
+    assert counts(scenario.operations.latest(1)[0]) == {"asked": 1, "sent": 1}
     assert [row["message_id"] for row in rows(scenario.database, outbox)] == ["m"]
 
 

@@ -30,7 +30,7 @@ def wait_until_found_missing(bus):
 
 
 def replay(bus):
-    bus.system.call("dead", "replay", "--all", "--yes", **SAMPLE)
+    return bus.start("dead", "replay", "--all", "--yes")
 
 
 def test_it_is_kept_unless_it_is_optional_delayed_or_an_answer(bus):
@@ -70,16 +70,16 @@ def test_a_backlog_is_kept_if_its_exchange_comes_back_without_bindings(bus, rest
 
     bus.publish(OPTIONAL)  # This one has not waited.
     wait_for(lambda: bus.system.count("inbox") == 2, "the command")
-    replay(bus)  # too early
-    bus.wait_until_unsent(0)
+    too_early = replay(bus)
+    assert too_early.wait(60) == 1
+    assert "is stopped: 0 of 3 applied, 1 failed again, 2 not sent." in too_early.log()
     assert bus.system.count("dead_letters") == 3
     doctor = bus.start("doctor", "--json")
     doctor.wait()
     assert "Bind a queue" in doctor.log()
 
     bus.bind()
-    replay(bus)
-    wait_for(lambda: len(bus.take().get(1, [])) == 3, "the replays")
+    assert replay(bus).wait(60) == 0
     assert bus.take() == {1: [0, 1, 2]}
 
 
@@ -103,7 +103,8 @@ def test_an_optional_one_that_was_set_aside_survives_a_replay_before_the_binding
     bus.wait_until_unsent(2)
     bus.system.call("set-aside", bus.name(), "--yes", **SAMPLE)
     bus.declare_exchange()
-    replay(bus)
+    for (letter_id,) in bus.system.query("SELECT id FROM dead_letters"):
+        bus.system.call("dead", "replay", str(letter_id), **SAMPLE)
     bus.start("relay")
     bus.wait_until_unsent(0)
     assert kept_keys(bus) == ["optional"]

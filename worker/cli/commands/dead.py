@@ -109,8 +109,8 @@ _replay_dead_letters_command = lazy_cli_command(
     5, 20, 50 and so on, and each round waits until the previous one has ended. The replay stops if
     the same failure occurs again.
 
-    Causes that are on hold are skipped, unless you select them by ID or with --group. A body
-    corrected with --body or --edit is sent as a new command.
+    Causes that are on hold and cancelled commands are skipped, unless you select them by ID or with
+    --group. A body corrected with --body or --edit is sent as a new command.
     """,
     params=[
         _DEAD_LETTER_IDS_CLI_ARGUMENT,

@@ -1,0 +1,57 @@
+"""Finds out what a replay waits for, if its commands or messages get no result."""
+
+from collections.abc import Sequence
+
+from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
+from persistence.operations.replays import count_awaited, replayed_task_types
+from persistence.outbox.publications import Obstacle, read_oldest_publications
+from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
+from worker.operations.tasks import why_tasks_cannot_run
+
+_COMMAND_BY_ROLE = {ROLE_CONSUMER: "consume", ROLE_RELAY: "relay"}
+_TEXT_BY_OBSTACLE: dict[str | None, str] = {
+    Obstacle.MISSING: "The exchange {!r} is missing.",
+    Obstacle.FORBIDDEN: "The relay may not publish to the exchange {!r}.",
+    Obstacle.REFUSED: "A queue of the exchange {!r} refuses publications.",
+}
+
+
+def find_replay_obstacle(database: Database, component_name: str, operation_id: int) -> str | None:
+    """Return why what a replay has sent gets no result; None if no reason is known."""
+    scope = (database, component_name)
+    awaited = count_awaited(database, operation_id)
+    if not (awaited.command_count or awaited.message_count):
+        return None
+    processes = list_processes(*scope)
+    obstacles = []
+    if awaited.command_count:
+        task_types = replayed_task_types(*scope, operation_id)
+        task_obstacle = why_tasks_cannot_run(*scope, task_types)
+        obstacles.append(task_obstacle or _why_role_cannot_work(processes, ROLE_CONSUMER))
+    if awaited.message_count:
+        obstacles.append(_why_role_cannot_work(processes, ROLE_RELAY))
+    if awaited.publication_count:
+        obstacles += _describe_blocked_exchanges(*scope)
+    return " ".join(filter(None, obstacles)) or None
+
+
+def _why_role_cannot_work(processes: Sequence[ProcessStatus], role: str) -> str | None:
+    running_states = (ProcessState.ACTIVE, ProcessState.STANDBY)
+    running = [each for each in processes if each.role == role and each.state in running_states]
+    if not running:
+        return f"No {role} is running. Start `{cli_program_name()} {_COMMAND_BY_ROLE[role]}`."
+    responsible = [each for each in running if each.is_active] or running
+    troubles = [trouble for each in responsible if (trouble := each.trouble)]
+    if len(troubles) < len(responsible):
+        return None
+    return f"The {role} is {troubles[0].label}."
+
+
+def _describe_blocked_exchanges(database: Database, component_name: str) -> list[str]:
+    return [
+        _TEXT_BY_OBSTACLE[oldest.obstacle].format(oldest.exchange)
+        for oldest in read_oldest_publications(database, component_name)
+        if oldest.obstacle in _TEXT_BY_OBSTACLE
+    ]
