@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
@@ -15,7 +15,6 @@ from persistence.aggregates.reference import DeadMessage, has_id_in_field_or_hea
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, body_slice
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.operations.joins import select_letter_ids
 from persistence.search.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letter_groups, dead_letters
@@ -33,6 +32,13 @@ _HOLD_NOT_EXPIRED_SQL_CONDITION = _dead_letter_group_columns.held_until.is_(None
 DEAD_LETTER_GROUP_IS_ON_HOLD = sa.and_(
     _dead_letter_group_columns.on_hold.is_(True), _HOLD_NOT_EXPIRED_SQL_CONDITION
 )
+
+
+class LettersOfReplay(NamedTuple):
+    """The id of a replay, and the query for the ids of the dead letters that it was to send."""
+
+    operation_id: int
+    select_ids: sa.Select[Any]
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,7 +66,7 @@ class DeadLetterSelection:
         up_to: The highest id, inclusive. Use it to exclude dead letters that arrive later.
         after: The lowest id, exclusive.
         but_held: Whether to exclude groups on hold and, unless `kind` is given, cancelled commands.
-        operation: The id of a replay. It selects the dead letters which that replay has not sent.
+        operation: The dead letters that a replay has not sent, from `OperationStore.letters_of`.
 
     Example:
         >>> selection = DeadLetterSelection(kind="failed", text="timeout")
@@ -80,7 +86,7 @@ class DeadLetterSelection:
     up_to: int | None = None
     after: int | None = None
     but_held: bool = False
-    operation: int | None = None
+    operation: LettersOfReplay | None = None
 
     @property
     def is_explicit(self) -> bool:
@@ -119,9 +125,8 @@ class DeadLetterSelection:
         if self.ids not in (None, ()):
             conditions.append(_dead_letter_columns.id.in_(self.ids))
         if self.operation is not None:
-            asked_ids = select_letter_ids(dialect, component, self.operation)
             # PostgreSQL expects few ids. Without IS TRUE it would look each one up in the index.
-            conditions.append(_dead_letter_columns.id.in_(asked_ids).is_(True))
+            conditions.append(_dead_letter_columns.id.in_(self.operation.select_ids).is_(True))
         exact_criteria = [
             (_dead_letter_columns.kind, self.kind),
             (_dead_letter_columns.type, self.type),
@@ -149,6 +154,7 @@ class DeadLetterSelection:
         criteria = dict(vars(self))
         del criteria["is_of_aggregate"]
         criteria["aggregate"] = None if self.aggregate is None else _audited_id(self.aggregate)
+        criteria["operation"] = self.operation and self.operation.operation_id
         criteria["ids"] = self.ids[:MAX_IDS_IN_AUDIT_ENTRY]
         criteria["more_ids"] = len(self.ids[MAX_IDS_IN_AUDIT_ENTRY:])
         if self.text:

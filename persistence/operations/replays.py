@@ -7,10 +7,22 @@ from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID, uuid4
 
-from sqlalchemy import ColumnElement, Connection, Update, bindparam, case, func, or_, select
+from sqlalchemy import (
+    BigInteger,
+    ColumnElement,
+    Connection,
+    Update,
+    bindparam,
+    case,
+    cast,
+    func,
+    or_,
+    select,
+)
 from sqlalchemy.orm import Session
 
 from persistence.dead_letters.reader import select_latest_cause
+from persistence.dead_letters.selection import LettersOfReplay
 from persistence.engine.bulk import RowValues
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import PersistenceError, translate_driver_errors
@@ -133,7 +145,7 @@ class Awaited(NamedTuple):
 
     command_count: int
     message_count: int
-    publication_count: int
+    publication_ids: list[int]
 
 
 class SnapshotRequest(NamedTuple):
@@ -179,7 +191,7 @@ class OperationStore:
             actor: The name of the person or program that starts it.
             selection: The criteria of the replay, as JSON values. They are only displayed.
             asked: The number of dead letters to be sent.
-            letter_ids: Their ids, for `DeadLetterSelection.operation`.
+            letter_ids: Their ids, which `letters_of` needs.
 
         Returns:
             The id of the new operation.
@@ -268,6 +280,24 @@ class OperationStore:
         rows = self._database.read(query.order_by(operations.c.id.desc()).limit(limit))
         abandoned_before = self._database.now() - OPERATION_ABANDONED_AFTER
         return [_operation_from_row(row, abandoned_before) for row in rows]
+
+    def letters_of(self, operation_id: int) -> LettersOfReplay:
+        """Return the criterion for the dead letters that a replay has not sent.
+
+        Args:
+            operation_id: The id of the replay. For an unknown one, no dead letter matches.
+
+        Returns:
+            The value for `operation` of a `DeadLetterSelection`.
+        """
+        is_replay = operations.c.id == operation_id, operations.c.component == self._component_name
+        if self._database.is_postgresql:
+            element = func.json_array_elements_text(operations.c.letter_ids)
+            query = select(cast(element, BigInteger)).where(*is_replay)
+        else:
+            letter_ids = select(operations.c.letter_ids).where(*is_replay).scalar_subquery()
+            query = select(func.json_each(letter_ids).table_valued("value").c.value)
+        return LettersOfReplay(operation_id, query)
 
     def next_snapshot(
         self, excluded_ids: Collection[int]
@@ -362,14 +392,13 @@ def _is_at_any(places: Collection[OutboxPlace]) -> ColumnElement[bool]:
     )
 
 
-def count_awaited(database: Database, operation_id: int) -> Awaited:
-    """Count what a replay has sent, and whose result is not counted yet."""
-    outbox_id, publication_id = _place_columns
-    query = select(func.count(), func.count(outbox_id), func.count(publication_id))
-    query = query.where(_replayed_command_columns.operation_id == operation_id)
-    ((count, outbox_count, publication_count),) = database.read(query)
-    message_count = outbox_count + publication_count
-    return Awaited(count - message_count, message_count, publication_count)
+def read_awaited(database: Database, operation_id: int) -> Awaited:
+    """Return what a replay has sent, and whose result is not counted yet."""
+    query = select(*_place_columns).where(_replayed_command_columns.operation_id == operation_id)
+    rows = database.read(query)
+    message_count = sum(any(row) for row in rows)
+    publication_ids = [row.publication_id for row in rows if row.publication_id]
+    return Awaited(len(rows) - message_count, message_count, publication_ids)
 
 
 def tally_finished_replayed_commands(

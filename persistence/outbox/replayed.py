@@ -1,5 +1,6 @@
 """Returns the messages of dead letters to the outbox, in rows that their replay can follow."""
 
+from collections.abc import Collection
 from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
@@ -7,7 +8,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.bulk import plan_writes
-from persistence.engine.database import Transaction
+from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.outbox.publications import EncodedPublication, PublicationStore
 from persistence.outbox.store import Outbox
@@ -53,6 +54,13 @@ def is_unsent(
     own_id = outbox_publications.c.id
     publications = sa.select(own_id).where(own_id == publication_id)
     return sa.exists(messages.offset(0)) | sa.exists(publications.offset(0))
+
+
+def read_exchanges(database: Database, publication_ids: Collection[int]) -> set[str]:
+    """Return the exchanges for which any of these publications still wait."""
+    columns = outbox_publications.c
+    query = sa.select(columns.exchange).where(columns.id.in_(publication_ids))
+    return {exchange for (exchange,) in database.read(query)}
 
 
 def _insert(transaction: Transaction, buffer: Outbox | PublicationStore) -> int:

@@ -4,8 +4,9 @@ from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.operations.replays import count_awaited, replayed_task_types
+from persistence.operations.replays import read_awaited, replayed_task_types
 from persistence.outbox.publications import Obstacle, read_oldest_publications
+from persistence.outbox.replayed import read_exchanges
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ProcessStatus, list_processes
 from persistence.processes.states import ProcessState
 from worker.operations.tasks import why_tasks_cannot_run
@@ -21,7 +22,7 @@ _TEXT_BY_OBSTACLE: dict[str | None, str] = {
 def find_replay_obstacle(database: Database, component_name: str, operation_id: int) -> str | None:
     """Return why what a replay has sent gets no result; None if no reason is known."""
     scope = (database, component_name)
-    awaited = count_awaited(database, operation_id)
+    awaited = read_awaited(database, operation_id)
     if not (awaited.command_count or awaited.message_count):
         return None
     processes = list_processes(*scope)
@@ -32,8 +33,9 @@ def find_replay_obstacle(database: Database, component_name: str, operation_id: 
         obstacles.append(task_obstacle or _why_role_cannot_work(processes, ROLE_CONSUMER))
     if awaited.message_count:
         obstacles.append(_why_role_cannot_work(processes, ROLE_RELAY))
-    if awaited.publication_count:
-        obstacles += _describe_blocked_exchanges(*scope)
+    if awaited.publication_ids:
+        exchanges = read_exchanges(database, awaited.publication_ids)
+        obstacles += _describe_blocked_exchanges(*scope, exchanges)
     return " ".join(filter(None, obstacles)) or None
 
 
@@ -49,9 +51,11 @@ def _why_role_cannot_work(processes: Sequence[ProcessStatus], role: str) -> str 
     return f"The {role} is {troubles[0].label}."
 
 
-def _describe_blocked_exchanges(database: Database, component_name: str) -> list[str]:
+def _describe_blocked_exchanges(
+    database: Database, component_name: str, exchanges: set[str]
+) -> list[str]:
     return [
         _TEXT_BY_OBSTACLE[oldest.obstacle].format(oldest.exchange)
         for oldest in read_oldest_publications(database, component_name)
-        if oldest.obstacle in _TEXT_BY_OBSTACLE
+        if oldest.exchange in exchanges and oldest.obstacle in _TEXT_BY_OBSTACLE
     ]

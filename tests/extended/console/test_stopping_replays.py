@@ -120,7 +120,11 @@ def test_the_link_shows_the_letters_that_were_not_sent(client, scenario):
     client.post(f"/letters/{ids[1]}/replay")
     assert "the 13 dead letters that are left" in client.get(path, headers=HTML).text
     assert linked_letters(client, path) == ids[2:15]
-    assert not client.get("/letters?operation=99").json()["letters"]
+    assert not client.get("/letters?operation=0").json()["letters"]
+
+    operation_id = int(path.rpartition("/")[2])
+    rest = begin(client, operation=operation_id, count=13)
+    assert client.get(rest).json()["operation"]["selection"]["operation"] == operation_id
 
 
 @on_sqlite

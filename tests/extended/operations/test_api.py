@@ -34,7 +34,7 @@ def test_the_example_replays_the_dead_letters_that_mention_a_timeout(database, m
     namespace: dict[str, Any] = {"__name__": "__main__", "print": print_and_consume}
     exec(example("how-to/dead-letters.md", "replay timeouts"), namespace)
 
-    assert printed[0] == "1 of 1 sent"
+    assert printed[:2] == ["0 of 1 sent", "1 of 1 sent"]
     assert printed[-1] == "done: 1 applied, 0 failed again"
     assert scenario.views.count(api.DeadLetterSelection()) == 1
 

@@ -97,7 +97,8 @@ def _find_operation(state: ConsoleState, operation_id: int) -> Operation | None:
 def _count_letters_left(state: ConsoleState, operation: Operation) -> int:
     if operation.state == RUNNING or operation.sent == operation.asked:
         return 0
-    return state.dead_letters.count(DeadLetterSelection(operation=operation.id))
+    selection = DeadLetterSelection(operation=state.operations.letters_of(operation.id))
+    return state.dead_letters.count(selection)
 
 
 def _redact_operation(redactor: Redactor, operation: Operation) -> Operation:
