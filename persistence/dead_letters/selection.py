@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
@@ -34,6 +34,13 @@ DEAD_LETTER_GROUP_IS_ON_HOLD = sa.and_(
 )
 
 
+class LettersOfReplay(NamedTuple):
+    """The id of a replay, and the query for the ids of the dead letters that it was to send."""
+
+    operation_id: int
+    select_ids: sa.Select[Any]
+
+
 @dataclass(frozen=True, kw_only=True)
 class DeadLetterSelection:
     """A filter for dead letters. A dead letter must meet every criterion that is given.
@@ -59,6 +66,7 @@ class DeadLetterSelection:
         up_to: The highest id, inclusive. Use it to exclude dead letters that arrive later.
         after: The lowest id, exclusive.
         but_held: Whether to exclude groups on hold and, unless `kind` is given, cancelled commands.
+        operation: The dead letters that a replay has not sent, from `OperationStore.letters_of`.
 
     Example:
         >>> selection = DeadLetterSelection(kind="failed", text="timeout")
@@ -78,6 +86,12 @@ class DeadLetterSelection:
     up_to: int | None = None
     after: int | None = None
     but_held: bool = False
+    operation: LettersOfReplay | None = None
+
+    @property
+    def is_explicit(self) -> bool:
+        """Whether it names dead letters, a cause or a command, so that a replay leaves out none."""
+        return bool(self.ids or self.group or self.command)
 
     def conditions(self, component: str, dialect: sa.Dialect) -> list[sa.ColumnElement[bool]]:
         """Translate the criteria into SQL conditions on the table `dead_letters`.
@@ -110,6 +124,9 @@ class DeadLetterSelection:
                 conditions.append(_dead_letter_columns.kind != DEAD_LETTER_KIND_CANCELLED)
         if self.ids not in (None, ()):
             conditions.append(_dead_letter_columns.id.in_(self.ids))
+        if self.operation is not None:
+            # PostgreSQL expects few ids. Without IS TRUE it would look each one up in the index.
+            conditions.append(_dead_letter_columns.id.in_(self.operation.select_ids).is_(True))
         exact_criteria = [
             (_dead_letter_columns.kind, self.kind),
             (_dead_letter_columns.type, self.type),
@@ -137,6 +154,7 @@ class DeadLetterSelection:
         criteria = dict(vars(self))
         del criteria["is_of_aggregate"]
         criteria["aggregate"] = None if self.aggregate is None else _audited_id(self.aggregate)
+        criteria["operation"] = self.operation and self.operation.operation_id
         criteria["ids"] = self.ids[:MAX_IDS_IN_AUDIT_ENTRY]
         criteria["more_ids"] = len(self.ids[MAX_IDS_IN_AUDIT_ENTRY:])
         if self.text:
