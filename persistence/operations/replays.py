@@ -45,6 +45,7 @@ _RUNNING_SNAPSHOT_SQL_CONDITIONS = (
     operations.c.state == states.RUNNING,
 )
 
+MAX_EXAMINED_PUBLICATIONS = 1000
 _PUBLISHED = "published"  # the status of a message that the relay has not refused again
 _replayed_id = operation_commands.c.command_id
 _place_columns = operation_commands.c["outbox_id", "publication_id"]
@@ -141,7 +142,10 @@ type Replayed = ReplayedCommand | ReplayedMessage
 
 
 class Awaited(NamedTuple):
-    """What a replay still waits for. The messages include the publications."""
+    """What a replay still waits for. The messages include the publications.
+
+    Of these, `publication_ids` names at most `MAX_EXAMINED_PUBLICATIONS`.
+    """
 
     command_count: int
     message_count: int
@@ -394,11 +398,13 @@ def _is_at_any(places: Collection[OutboxPlace]) -> ColumnElement[bool]:
 
 def read_awaited(database: Database, operation_id: int) -> Awaited:
     """Return what a replay has sent, and whose result is not counted yet."""
-    query = select(*_place_columns).where(_replayed_command_columns.operation_id == operation_id)
-    rows = database.read(query)
-    message_count = sum(any(row) for row in rows)
-    publication_ids = [row.publication_id for row in rows if row.publication_id]
-    return Awaited(len(rows) - message_count, message_count, publication_ids)
+    is_own = _replayed_command_columns.operation_id == operation_id
+    counts = select(func.count().filter(~_is_message), func.count().filter(_is_message))
+    ((command_count, message_count),) = database.read(counts.where(is_own))
+    publication_id = _replayed_command_columns.publication_id
+    query = select(publication_id).where(is_own, publication_id.is_not(None))
+    rows = database.read(query.limit(MAX_EXAMINED_PUBLICATIONS))
+    return Awaited(command_count, message_count, [row.publication_id for row in rows])
 
 
 def tally_finished_replayed_commands(

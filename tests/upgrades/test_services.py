@@ -196,9 +196,7 @@ class Handover:
         assert consumer.stop() == 0
         leaving.call("set-aside", f"{bank.name}.archive", "--yes")
         assert (system.count(PUBLICATIONS), system.count("dead_letters")) == (2, 2)
-        # A replay of several would wait for a relay.
-        for (letter_id,) in system.query("SELECT id FROM dead_letters ORDER BY id"):
-            coming.call("dead", "replay", str(letter_id))
+        coming.call("dead", "replay", "--all", "--yes")
         processes = start_with_bugs(coming)
         wait_until_sent(system)
         return processes

@@ -238,7 +238,9 @@ def _replay_in_batches(
     click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
-    without_result = len(replay.dropped) + len(replay.dates)
+    # A replay that is done has only messages on the way, which a relay will publish.
+    on_the_way = operation.waiting if operation.state == states.DONE else 0
+    without_result = len(replay.dropped) + len(replay.dates) + on_the_way
     with_result = operation.applied + operation.rejected + operation.published
     if with_result + without_result < operation.asked:
         sys.exit(1)

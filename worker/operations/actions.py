@@ -176,8 +176,8 @@ class OperatorActions:
         """
         if selection.up_to is None:
             selection = replace(selection, up_to=self.letters.last_id())
-        is_explicit = bool(selection.ids or selection.group or selection.command)
-        ids = self.letters.ids_in_replay_order(replace(selection, but_held=not is_explicit))
+        without_held = replace(selection, but_held=not selection.is_explicit)
+        ids = self.letters.ids_in_replay_order(without_held)
         return selection, ids
 
     def replay(
@@ -198,7 +198,9 @@ class OperatorActions:
         criteria = selection.described()
         if rate:
             criteria["rate"] = rate
-        self.record("dead replay", **criteria, letters=len(ids))
+        first_letters = DeadLetterSelection(ids=tuple(ids[:MAX_IDS_IN_AUDIT_ENTRY]))
+        command_ids = self._first_command_ids(first_letters) if ids else None
+        self.record("dead replay", **criteria, letters=len(ids), command_ids=command_ids)
         group = self.groups.find(selection.group) if selection.group else None
         if group:
             criteria["cause"] = f"{group.type or group.kind}: {group.reason}"

@@ -18,12 +18,14 @@ from persistence.operations.replays import (
     Operation,
     OperationStore,
     ReplayedCommand,
+    read_awaited,
     replayed_task_types,
     tally_finished_replayed_commands,
 )
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.replay_dates import describe_dated_commands
+from worker.operations.replay_obstacles import find_replay_obstacle
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import why_tasks_cannot_run
 from worker.runtime.exceptions import NotReplayable, StopRequested
@@ -81,7 +83,8 @@ class Replay:
     after 5 seconds, and those that it has sent keep waiting.
 
     An event, a reply or a publication has ended when the relay has published it, or has made a dead
-    letter of it again. So these need a running relay.
+    letter of it again. If no relay can publish them, the replay stops waiting for these after 5
+    seconds, and puts the others back too.
 
     Otherwise each dead letter is treated as by `replay_dead_letter`.
 
@@ -129,6 +132,7 @@ class Replay:
         self._operation_id = 0
         self._is_cancelled = False
         self._last_keepalive_at = monotonic()
+        self._waits_for_relay = True
         self.left: dict[int, str] = {}
         self.dropped: dict[int, str] = {}
         self.dates: dict[int, datetime] = {}
@@ -215,6 +219,9 @@ class Replay:
             remarks.append(f"Deleted {letters} of events that are duplicates or cause no command.")
         if self.dates:
             remarks.append(describe_dated_commands(len(self.dates)))
+        if not self._waits_for_relay:
+            messages = format_count_with_noun(len(self.outgoing_ids), "message")
+            remarks.append(f"Put {messages} back for the relay to publish.")
         return " ".join(remarks) or None
 
     def _record_end(self, state: str, reason: str | None) -> None:
@@ -308,15 +315,28 @@ class Replay:
                 last_change_at = monotonic()
                 poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
                 continue
+            if not self._waits_for_relay and not self._awaits_commands():
+                return recurring_cause
             seconds_since_check = monotonic() - max(last_change_at, last_process_check_at)
             if seconds_since_check > TASK_PROCESS_CHECK_SECONDS:
                 if obstacle := self._why_tasks_cannot_run():
                     if recurring_cause:
                         return recurring_cause
                     raise _TasksCannotRunError(obstacle)
+                if self._is_relay_held_up():
+                    self._waits_for_relay = False
                 last_process_check_at = monotonic()
             sleep(poll_interval)
             poll_interval = min(poll_interval * 1.5, MAX_REPLAY_RESULT_POLL_SECONDS)
+
+    def _awaits_commands(self) -> bool:
+        return read_awaited(self._component.database, self._operation_id).command_count > 0
+
+    def _is_relay_held_up(self) -> bool:
+        scope = (self._component.database, self._component_name)
+        return not self._awaits_commands() and bool(
+            find_replay_obstacle(*scope, self._operation_id)
+        )
 
     def _why_tasks_cannot_run(self) -> str | None:
         scope = (self._component.database, self._component_name)

@@ -363,7 +363,7 @@ class WaitingCommands:
         if self.within is None:
             return [*conditions, is_awaited(retries)]
         start = (now - self.within).astimezone(UTC)
-        start_text = start.isoformat(timespec="milliseconds")
+        start_text = start.isoformat(timespec="microseconds")
         attempt_times = func.coalesce(ATTEMPT_TIMES, start_text)
         return [*conditions, awaited_since(retries) >= start, attempt_times >= start_text]
 
@@ -511,7 +511,7 @@ class WaitingCommands:
 
 def _was_waiting_at(moment: datetime) -> Condition:
     """Build the condition that a command was stored, or had first failed, by this time."""
-    text = moment.astimezone(UTC).isoformat(timespec="milliseconds")
+    text = moment.astimezone(UTC).isoformat(timespec="microseconds")
     first_failed_at = func.substr(ATTEMPT_TIMES, 1, len(text))
     return (awaited_since(retries) <= moment) | (first_failed_at <= text)
 

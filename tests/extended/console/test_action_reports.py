@@ -205,6 +205,10 @@ def test_the_preview_names_the_filter_and_each_cause_with_its_hold_and_note(clie
     for text in ("kind <code>invalid", group["reason"], "asked the shop", '"badge held"'):
         assert text in shown
     assert re.search(r'name="until" value="20\d\d-', shown)
+    client.post("/waiting/cancel", data={"id": str(create_waiting_command(database))})
+    shown = page(client, "/letters/chosen")
+    assert "1 dead letter whose cause is on hold" in shown
+    assert "leaves out 1 cancelled command" in shown
 
 
 @on_sqlite

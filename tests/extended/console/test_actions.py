@@ -60,6 +60,7 @@ def test_what_cannot_be_sent_again_is_refused_in_a_sentence(client, database):
 def test_many_are_replayed_as_an_operation_that_can_be_stopped(client, database):
     ReplayScenario(database).failed(3)
     begun = client.post("/letters/replay", data={"kind": "failed", "count": 3}).json()
+    wait_for(lambda: rows(database, operations)[0]["sent"], "the first batch")
     assert client.post(f"/operations/{begun['operation']}/stop").status_code == 200
 
     def ended() -> bool:
@@ -100,7 +101,7 @@ def test_a_replay_that_stopped_shows_what_was_applied_and_what_was_not_sent(clie
     page = client.get(f"/operations/{begun['operation']}", headers={"accept": "text/html"}).text
     assert '<rect class="applied" x="0" width="0"' in page
     assert '<rect class="failed_again" x="0" width="1"' in page
-    assert f'<a href="/letters?group={group["id"]}">2 dead letters</a> were not sent' in page
+    assert "2 dead letters were not sent" in page
     assert "Stopped after 1 dead letter. The same failure came again" in page
     assert "RuntimeError: a bug" in client.get("/operations", headers={"accept": "text/html"}).text
 

@@ -135,7 +135,7 @@ def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
             "/letters/{id:int}/correct": (f"/letters/{last}/correct", {"body": corrected}),
             "/letters/replay": ("/letters/replay", {"id": second, "count": 1}),
             "/letters/purge": ("/letters/purge", {"id": third, "up_to": last, "count": 1}),
-            "/operations/{id:int}/stop": ("/operations/1/stop", {}),
+            "/operations/{id:int}/stop": ("/operations/3/stop", {}),
             "/snapshots": ("/snapshots", {"queue": "shop.events"}),
             "/waiting/now": ("/waiting/now", {"id": str(waiting)}),
             "/waiting/move": ("/waiting/move", {"id": str(waiting), "to": "1h"}),

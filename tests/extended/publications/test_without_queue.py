@@ -103,8 +103,7 @@ def test_an_optional_one_that_was_set_aside_survives_a_replay_before_the_binding
     bus.wait_until_unsent(2)
     bus.system.call("set-aside", bus.name(), "--yes", **SAMPLE)
     bus.declare_exchange()
-    for (letter_id,) in bus.system.query("SELECT id FROM dead_letters"):
-        bus.system.call("dead", "replay", str(letter_id), **SAMPLE)
+    assert replay(bus).wait(60) == 0  # No relay runs yet.
     bus.start("relay")
     bus.wait_until_unsent(0)
     assert kept_keys(bus) == ["optional"]

@@ -26,6 +26,7 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "text": click.STRING,
     "since": DURATION_OR_TIME_CLICK_TYPE,
     "until": DURATION_OR_TIME_CLICK_TYPE,
+    "operation": click.IntRange(0, MAX_DATABASE_INTEGER),
 }
 # The type of the aggregate's id depends on the component, so these two are parsed apart.
 AGGREGATE_FIELDS = ("aggregate", "aggregate_type")
@@ -112,6 +113,8 @@ def parse_dead_letter_filter_form(request: ConsoleRequest) -> DeadLetterFilter:
 def _build_dead_letter_filter(request: ConsoleRequest, parse: FieldParser) -> DeadLetterFilter:
     state = request.app_state
     values = {name: parse(name, field_type) for name, field_type in FILTER_FIELD_TYPES.items()}
+    if values["operation"] is not None:
+        values["operation"] = state.operations.letters_of(values["operation"])
     letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
     values["up_to"] = request.parse_int_field("up_to")
     selection = dead_letter_selection_from_options(state.read_database, letter_ids, **values)

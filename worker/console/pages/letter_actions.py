@@ -7,6 +7,7 @@ import click
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
+from persistence.dead_letters.reader import LeftOut
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.errors import PersistenceError
@@ -67,9 +68,13 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
         **_notice_about_replayed_tasks(state, selection, letter_ids),
     }
     causes = state.dead_letter_groups.largest(MAX_CAUSES_IN_REPLAY_PREVIEW, selection)
+    left_out = LeftOut(held=0, cancelled=0)
+    if data["everything"] != data["count"]:
+        left_out = state.dead_letters.count_left_out(selection)
     return request.render(
         "replay_preview.html",
         data,
+        left_out=left_out,
         filters=filters,
         causes=[request.redactor.redact_group(cause) for cause in causes],
         task_notice=data.get("notice"),
