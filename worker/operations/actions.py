@@ -333,8 +333,6 @@ class OperatorActions:
         parameters: dict[str, Any],
     ) -> Change:
         """Record a plan and apply it. If a consumer was faster, record the result too."""
-        if not plan.changed_ids:
-            return plan
         self._record_change(action, plan, **parameters)
         changed_ids = change(plan.changed_ids)
         if len(changed_ids) == len(plan.changed_ids):
@@ -453,9 +451,10 @@ class OperatorActions:
         """
         self.record("forget", rows=dict(findings.rows), errors=dict(findings.errors) or None)
         personal_data.cancel_incoming_commands()
-        cancellation = self.cancel(personal_data.waiting_command_ids())
+        waiting_ids = personal_data.waiting_command_ids()
+        uncancelled_ids = self.cancel(waiting_ids).unchanged_ids if waiting_ids else []
         # A running task with an ordering key can only be cancelled after its attempt.
-        running_ids = self.waiting.ids_among(cancellation.unchanged_ids)
+        running_ids = self.waiting.ids_among(uncancelled_ids)
         deadline = monotonic() + seconds
         while unsent_count := personal_data.count_pending():
             if monotonic() >= deadline:

@@ -255,7 +255,8 @@ def test_one_letter_is_replayed_without_asking(database):
         f"python -m worker command {command_id}\n"
     )
     assert ids(database) == [1, 3, 4]
-    assert audited(database) == [("dead replay", {"ids": [2], "letters": 1})]
+    parameters = {"ids": [2], "letters": 1, "command_ids": [command_id]}
+    assert audited(database) == [("dead replay", parameters)]
     (operation,) = document("operations")
     assert (operation["asked"], operation["sent"], operation["waiting"]) == (1, 1, 1)
 
@@ -300,11 +301,15 @@ def test_those_that_stay_are_named_and_a_group_on_hold_is_left_out(database):
 def test_a_corrected_body_is_sent_from_a_file(database, tmp_path):
     path = tmp_path / "body.json"
     path.write_text(json.dumps(update(THING, "seven")))
+    command_id = document("show", "4")["command_id"]
     told = said("replay", "4", "--body", str(path))
     assert told.startswith("The component will process the corrected body as a new command.")
     assert ids(database) == [1, 2, 3]
     assert audited(database) == [
-        ("dead replay", {"ids": [4], "letters": 1, "corrected": ["value"]})
+        (
+            "dead replay",
+            {"ids": [4], "letters": 1, "command_ids": [command_id], "corrected": ["value"]},
+        )
     ]
     (row,) = rows(database, retries)
     assert str(row["command_id"]) in row["body"].decode()

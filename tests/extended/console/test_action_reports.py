@@ -114,12 +114,12 @@ def test_a_move_says_and_records_which_commands_it_has_left_alone(client, databa
     first, *blocked = store_wait_list(database, 3)
     said = report(client, "/waiting/move", id=blocked, to="1h")
     assert said.startswith("Nothing was changed. Skipped 2 commands blocked by")
-    assert actions(database) == []
 
     said = report(client, "/waiting/move", id=[first, *blocked, str(uuid4())], to="2100-01-01")
     assert said.startswith("Moved 1 command to 2100-01-01 00:00:00 UTC. Skipped 2 commands blocked")
     assert said.endswith("Skipped 1 command that no longer waited.")
-    ((_, recorded),) = actions(database)
+    (_, refused), (_, recorded) = actions(database)
+    assert (refused["commands"], refused["unchanged"]) == (0, {"blocked": 2})
     assert (recorded["ids"], recorded["commands"]) == ([first], 1)
     assert recorded["unchanged"] == {"blocked": 2, "ended": 1}
 

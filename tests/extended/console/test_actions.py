@@ -291,18 +291,18 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
 
 
 @on_sqlite
-def test_ids_of_commands_that_do_not_wait_leave_nothing_in_the_audit(client, database):
+def test_ids_of_commands_that_do_not_wait_are_only_counted_in_the_audit(client, database):
     waiting, made_up = create_waiting_command(database), [str(uuid4()) for _ in range(20)]
     for path, told in (("/waiting/now", "hurried"), ("/waiting/cancel", "cancelled")):
         assert client.post(path, json={"id": made_up}).json() == {
             told: 0,
             "unchanged": {"ended": 20},
         }
-    assert rows(database, audit) == []
     some = {"id": [*made_up, str(waiting)]}
     assert client.post("/waiting/now", json=some).json()["hurried"] == 1
     assert [entry["parameters"] for entry in rows(database, audit)] == [
-        {"ids": [str(waiting)], "commands": 1, "unchanged": {"ended": 20}}
+        *[{"ids": [], "commands": 0, "unchanged": {"ended": 20}}] * 2,
+        {"ids": [str(waiting)], "commands": 1, "unchanged": {"ended": 20}},
     ]
 
 

@@ -180,7 +180,7 @@ def test_a_wait_counts_from_the_first_attempt(things):
     (row,) = rows(things, retries)
     headers = row["properties"]["headers"]
     first_attempt = datetime.fromisoformat(headers["retry-history"]) - timedelta(hours=3)
-    earlier = first_attempt.isoformat(timespec="milliseconds")
+    earlier = first_attempt.isoformat(timespec="microseconds")
     headers["retry-history"] = f"{earlier} {headers['retry-history']}"
     things.write(retries.update().values(properties=row["properties"]))
     assert rows(things, inbox)[0]["recorded_at"] > first_attempt

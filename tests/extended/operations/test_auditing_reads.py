@@ -119,5 +119,5 @@ def test_the_audit_is_listed_by_person_action_and_time(filled, chosen, ids):
 
 
 def test_a_time_that_cannot_be_read_names_each_form(filled):
-    assert "2026-12-24T18:00" in worker("dead", "list", "--since", "tonight").output
+    assert "YYYY-MM-DDTHH:MM" in worker("dead", "list", "--since", "tonight").output
     assert "18:00 or 2026" in worker("audit", "list", "--since", "25:00").output
