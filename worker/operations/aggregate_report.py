@@ -57,8 +57,8 @@ class AggregateReport:
         waiting_count: The number of its waiting commands.
         lock_holders: A sentence for each session that may hold the lock for which they wait.
         tasks: The unfinished tasks that name it.
-        has_unsearched_tasks: Whether too many tasks are planned to search them all, so that a
-            planned one may be missing.
+        has_unsearched_tasks: Whether too many tasks are planned or blocked to search them all, so
+            that one may be missing.
         lacks_task_process: Whether it has unfinished tasks, and no task process is running.
         letters: Its dead letters, and those that name it.
         commands: Its latest ended commands and tasks, the newest first.
@@ -124,7 +124,7 @@ class AggregateReport:
         if self.waiting_count > len(self.waiting):
             yield f"Shown: {len(self.waiting)} of {self.waiting_count:,} waiting commands."
         if self.has_unsearched_tasks:
-            yield "Too many tasks are planned to search them all. A planned one may be missing."
+            yield "Too many tasks are planned or blocked to search them all. One may be missing."
 
     def to_json(self) -> Json:
         """Return the fields, with each command in its form for JSON.

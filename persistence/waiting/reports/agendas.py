@@ -154,7 +154,7 @@ class Agenda:
     @property
     def blocked(self) -> Part:
         """The tasks that have no time, because they wait for an earlier one of their key."""
-        return self._range(self.whole.time >= NEVER_DUE_TIMESTAMP)
+        return self._range(self._is_blocked)
 
     @property
     def is_long(self) -> bool:
@@ -166,6 +166,19 @@ class Agenda:
         """All rows but the rest."""
         blocked = [self.blocked] if self.reason is Reason.TASK else []
         return self._examined_among() + blocked
+
+    @property
+    def searched(self) -> list[Part]:
+        """The examined rows whose bodies a search reads. Of blocked tasks, these are the oldest."""
+        if self._first_unsearched is None:
+            return self.examined
+        blocked = self._range(self._is_blocked, self._position < self._first_unsearched)
+        return [*self._examined_among(), blocked]
+
+    @property
+    def has_unsearched(self) -> bool:
+        """Whether it has rows that are not `searched`."""
+        return self.is_long or self._first_unsearched is not None
 
     @property
     def upcoming(self) -> list[Part]:
@@ -218,6 +231,10 @@ class Agenda:
         return self.whole.time < NEVER_DUE_TIMESTAMP
 
     @property
+    def _is_blocked(self) -> Condition:
+        return self.whole.time >= NEVER_DUE_TIMESTAMP
+
+    @property
     def _position(self) -> sa.Tuple:
         return sa.tuple_(self.whole.time, retries.c.id)
 
@@ -227,9 +244,15 @@ class Agenda:
 
     @cached_property
     def _first_unexamined(self) -> sa.Tuple | None:
+        return self._position_after_limit(self.not_due.where(~IS_TRIED_TASK))
+
+    @cached_property
+    def _first_unsearched(self) -> sa.Tuple | None:
+        return self._position_after_limit(self.blocked) if self.reason is Reason.TASK else None
+
+    def _position_after_limit(self, part: Part) -> sa.Tuple | None:
         time = self.whole.time
-        planned = self.not_due.where(~IS_TRIED_TASK)
-        query = sa.select(time, retries.c.id).where(planned.condition).order_by(time, retries.c.id)
+        query = sa.select(time, retries.c.id).where(part.condition).order_by(time, retries.c.id)
         query = query.offset(MAX_EXAMINED_PLANNED).limit(limit_hidden_from_planner("limit"))
         rows = self.database.read_by_index(query, {"limit": 1})
         return self._position_of(rows[0]) if rows else None

@@ -206,7 +206,7 @@ class WaitingCommands:
             is_match |= UUID(text) == LIST_KEY
             is_listed = _is_in_wait_lists(self.component_name, [UUID(text)])
             further.append(part_of_rows(self.component_name, is_listed))
-        parts = [*self._examined(agendas), others, *map(self._of_type, further)]
+        parts = [*self._searched(agendas), others, *map(self._of_type, further)]
         row_ids = self._row_ids_mentioning(text, self._filtered(parts, now), is_match)
         return self._fetch_in_order(list(islice(row_ids, limit)))
 
@@ -243,19 +243,19 @@ class WaitingCommands:
     def tasks_containing(self, text: str) -> Iterator[WaitingCommandView]:
         """Yield the tasks that have a text in their bodies, with these bodies, the newest first.
 
-        Of the planned ones, only the examined and the newest ones count.
+        Of the planned and the blocked ones, only the next and the newest ones count.
         """
         now = self.database.now()
         agendas = read_agendas(self.database, self.component_name, Reason.TASK, now)
-        parts = [*self._examined(agendas), newest_part(self.component_name).where(IS_TASK)]
+        parts = [*self._searched(agendas), newest_part(self.component_name).where(IS_TASK)]
         row_ids = sorted(self._row_ids_mentioning(text, parts, false()), reverse=True)
         for batch in paging.batch_ids_by_body_size(self.database, row_ids, retries.c.id):
             yield from self._fetch_in_order(batch, retries.c.body)
 
     def has_unsearched_tasks(self) -> bool:
-        """Tell whether more tasks are planned than `tasks_containing` reads."""
+        """Tell whether more tasks are planned or blocked than `tasks_containing` reads."""
         agendas = read_agendas(self.database, self.component_name, Reason.TASK, self.database.now())
-        return any(agenda.is_long for agenda in agendas)
+        return any(agenda.has_unsearched for agenda in agendas)
 
     def ids(self, cause: str | None = None) -> list[UUID]:
         """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
@@ -383,6 +383,9 @@ class WaitingCommands:
 
     def _examined(self, agendas: Iterable[Agenda]) -> list[Part]:
         return [part for agenda in agendas for part in agenda.examined]
+
+    def _searched(self, agendas: Iterable[Agenda]) -> list[Part]:
+        return [part for agenda in agendas for part in agenda.searched]
 
     def _read_ids_of_rest(self, agenda: Agenda) -> Iterator[tuple[int, UUID]]:
         """Yield the row id and the command id of each selected row, a page at a time."""

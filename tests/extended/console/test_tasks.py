@@ -133,6 +133,18 @@ def shop(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
         with_tasks.BOOKING.mapping.table.drop(database.engine)
 
 
+def test_a_search_reads_only_the_first_and_the_newest_of_many_blocked_tasks(shop, monkeypatch):
+    monkeypatch.setattr("persistence.waiting.reports.agendas.MAX_EXAMINED_PLANNED", 2)
+    shop.book(7)
+    blocked = retries.update().where(retries.c.task_type == CHARGE)
+    shop.database.write(blocked.values(task_due_at=NEVER_DUE_TIMESTAMP))
+    reports = [
+        shop.client.get(f"/aggregate?type=booking&id={number}").json() for number in range(7)
+    ]
+    assert [len(report["tasks"]) for report in reports] == [1, 1, 0, 0, 0, 1, 1]
+    assert all(report["has_unsearched_tasks"] for report in reports)
+
+
 def test_due_tasks_are_reported_with_the_reason_why_they_wait(shop):
     (problem,) = shop.problems()
     assert problem.startswith("warning no-task-process:")
