@@ -231,6 +231,18 @@ def test_only_a_letter_that_can_be_corrected_has_an_editor(client, database):
 
 
 @on_sqlite
+@pytest.mark.parametrize("roles", [{"read"}, {"read", "bodies"}], ids=["read", "bodies"])
+def test_the_body_of_a_waiting_command_is_shown_with_the_role_bodies(database, roles):
+    body = update(uuid4(), "a secret wish")
+    Processor(component(database)).apply([read(UPDATE, body, headers={"x-delay": 10**8})])
+    user = ConsoleAccessToken("ann", frozenset(roles), "token-of-ann-0123456789")
+    with console(database, user) as client:
+        client.headers["authorization"] = f"Bearer {user.secret}"
+        shown = page(client, f"/command?id={body['command_id']}")
+    assert ("a secret wish" in shown) == ("bodies" in roles)
+
+
+@on_sqlite
 def test_sending_without_a_broker_names_rabbitmq(client):
     answer = client.post("/send", data={"type": CREATE, "body": "{}"})
     assert answer.json()["error"].startswith("RabbitMQ is unavailable")

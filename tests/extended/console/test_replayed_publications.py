@@ -99,6 +99,14 @@ def test_one_that_dies_again_stops_the_replay_and_keeps_its_place(client, relay)
     assert "4 of 4 dead letters published" in client.get(path, headers=HTML).text
 
 
+@on_sqlite
+def test_the_lists_name_the_routing_key_and_the_aggregate(client, relay):
+    relay.lose_publications(1)
+    (letter,) = client.get("/letters").json()["letters"]
+    for path in ("/letters", f"/letters/{letter['id']}", f"/groups/{letter['group']}"):
+        assert "of gauge <code>1</code>" in client.get(path, headers=HTML).text
+
+
 def test_the_publications_of_one_command_are_counted_apart(client, relay):
     relay.lose_publications(3)
     path = begin(client, 3)

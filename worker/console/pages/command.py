@@ -38,6 +38,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         "command.html",
         data,
         report=report,
+        waiting_body=_read_waiting_body(request, report),
         text_fields={
             each.name: text_filter_names(each) for each in request.app_state.component.aggregates
         },
@@ -47,6 +48,15 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         max_planned=MAX_EXAMINED_PLANNED,
         max_shown=MAX_ITEMS_PER_REPORT_LIST,
     )
+
+
+def _read_waiting_body(request: ConsoleRequest, report: CommandReport) -> str:
+    """Return the body of a command that waits, unless it is large or the user may not see it."""
+    wait = report.command.wait
+    if wait is None or not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
+        return ""
+    rows = request.app_state.waiting_commands.find_many([wait.id])
+    return rows[0].command.body.decode(errors="backslashreplace") if rows else ""
 
 
 def _search_and_audit(request: ConsoleRequest, search_text: str) -> CommandReport:

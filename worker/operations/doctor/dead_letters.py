@@ -47,7 +47,7 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
     total = sum(work.dead_letters.values())
     sentences = [
         _describe_share(group.count, total),
-        f"Kind: {group.kind}. Type: {group.type or 'none'}.",
+        f"Kind: {group.kind}. Type: {group.type}." if group.type else f"Kind: {group.kind}.",
         f"First: {oldest_age} ago. Latest: {newest_age} ago.",
     ]
     if group.on_hold:
@@ -82,6 +82,7 @@ def _describe_repair(group: DeadLetterGroup) -> str:
         return (
             "These events do not fit their subscription. Change its dataclass, or its `id`, to read"
             f" what the publisher sends. Deploy that, then run `{replay} --group {group.id}`."
+            f" If only their bodies are wrong, correct each: `{replay} {group.samples[0]} --edit`."
         )
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
         return f"Correct and replay each message, as in `{replay} {group.samples[0]} --edit`."

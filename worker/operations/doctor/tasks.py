@@ -289,10 +289,13 @@ def _explain_failing_tasks(
         summary += f" A failing task holds its ordering key. Blocked tasks: {blocked_count:,}."
     if tasks.failing > 1:  # The rates tell whether all calls fail, or only some.
         summary += f" {_describe_rates(recent_attempts(work.processes, [tasks.type]))}"
+    advice = _advise_on_failing_tasks(tasks, handler)
+    if blocked_count:
+        advice += " Cancel a task that can never succeed, which frees its key."
     return BACKLOG_CHECK_SUBJECT.warning(
         "tasks-failing",
         summary,
-        f"{_advise_on_failing_tasks(tasks, handler)} See docs/how-to/runbooks.md#tasks-failing.",
+        f"{advice} See docs/how-to/runbooks.md#tasks-failing.",
         page=f"{page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     ).with_error("Most frequent error", tasks.error)
