@@ -519,6 +519,16 @@ operation_commands = sa.Table(
     #: When it first became a dead letter, as `attempts` has it, and the cause if it does so again.
     sa.Column("first_failed_at", sa.Text),
     sa.Column("failure", sa.Text),
+    sa.Index(
+        "ix_operation_commands_outbox",
+        "outbox_id",
+        **_partial_index_options("outbox_id IS NOT NULL"),
+    ),
+    sa.Index(
+        "ix_operation_commands_publication",
+        "publication_id",
+        **_partial_index_options("publication_id IS NOT NULL"),
+    ),
 )
 
 #: Which sender uses which version of a command type, to tell when a version can be retired.

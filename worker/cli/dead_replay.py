@@ -65,8 +65,10 @@ def replay_dead_letters(
             return
 
         selection, selected_ids = actions.select_for_replay(selection)
+        unselected_ids = sorted(set(ids) - set(selected_ids))
+        _refuse_excluded_ids(actions, unselected_ids)
         # Unknown ids are included, so that they are reported instead of being ignored.
-        letter_ids = [*_unknown_ids(actions, set(ids) - set(selected_ids)), *selected_ids][:first]
+        letter_ids = [*unselected_ids, *selected_ids][:first]
         _print_left_out(actions.letters.count_left_out(selection))
         if dry_run:
             _print_replay_preview(actions, letter_ids)
@@ -76,18 +78,20 @@ def replay_dead_letters(
             click.echo("No dead letters to replay.")
 
 
-def _unknown_ids(actions: OperatorActions, ids: set[int]) -> list[int]:
-    known_ids = {letter.id for letter in actions.letters.find_many(list(ids))}
-    return sorted(ids - known_ids)
+def _refuse_excluded_ids(actions: OperatorActions, unselected_ids: list[int]) -> None:
+    if excluded_ids := [str(letter.id) for letter in actions.letters.find_many(unselected_ids)]:
+        raise click.UsageError(
+            f"The filters exclude these IDs: {', '.join(excluded_ids)}. Nothing was replayed."
+        )
 
 
 def _print_left_out(left_out: LeftOut) -> None:
     if left_out.held:
         held = format_count_with_noun(left_out.held, "dead letter")
-        click.echo(f"The replay leaves out {held} whose cause is on hold; see --group.")
+        click.echo(f"The replay leaves out {held} whose cause is on hold; see --group.", err=True)
     if left_out.cancelled:
         cancelled = format_count_with_noun(left_out.cancelled, "cancelled command")
-        click.echo(f"The replay leaves out {cancelled}; see --kind cancelled.")
+        click.echo(f"The replay leaves out {cancelled}; see --kind cancelled.", err=True)
 
 
 def _replay_one(actions: OperatorActions, letter_id: int) -> None:
@@ -238,9 +242,7 @@ def _replay_in_batches(
     click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
-    # A replay that is done has only messages on the way, which a relay will publish.
-    on_the_way = operation.waiting if operation.state == states.DONE else 0
-    without_result = len(replay.dropped) + len(replay.dates) + on_the_way
-    with_result = operation.applied + operation.rejected + operation.published
-    if with_result + without_result < operation.asked:
+    other_count = len(replay.dropped) + len(replay.dates) + len(replay.outgoing_ids)
+    is_incomplete = operation.applied + operation.rejected + other_count < operation.asked
+    if is_incomplete or operation.failed_again:
         sys.exit(1)

@@ -333,21 +333,17 @@ class OperatorActions:
         parameters: dict[str, Any],
     ) -> Change:
         """Record a plan and apply it. If a consumer was faster, record the result too."""
-        self._record_change(action, plan, **parameters)
+        self._record_change(action, plan, **parameters, commands=len(plan.changed_ids))
         changed_ids = change(plan.changed_ids)
         if len(changed_ids) == len(plan.changed_ids):
             return plan
         result = assess_change(self.waiting, plan.changed_ids + plan.unchanged_ids, changed_ids)
-        self._record_change(f"{action} result", result)
+        self._record_change(f"{action} result", result, changed=len(result.changed_ids))
         return result
 
     def _record_change(self, action: str, change: Change, **parameters: Any) -> None:
         self.record(
-            action,
-            **parameters,
-            ids=change.changed_ids,
-            commands=len(change.changed_ids),
-            unchanged=change.obstacles or None,
+            action, **parameters, ids=change.changed_ids, unchanged=change.obstacles or None
         )
 
     def _cancel_all(self, ids: Sequence[UUID]) -> set[UUID]:

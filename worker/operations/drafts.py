@@ -58,8 +58,8 @@ def build_routed_draft(
     # The class generates the aggregate's id, and the shard would generate another.
     if codec.command_id_name(message_type, version) in content:
         key = component.aggregate_by_command[type(command)].keys[0]
-        reason = f"{key}: Give it, or a repeat of this command_id could reach another shard."
-        raise Undecodable("invalid", reason)
+        advice = "Give it, or a repeat of this command could reach another shard."
+        raise Undecodable("invalid", f"{key}: {advice}", {key: [advice]})
     _, newest_version, body = codec.encode_with_id(command, command.command_id)
     return draft._replace(version=newest_version, content=parse_json_body(body.encode()))
 

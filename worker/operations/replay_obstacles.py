@@ -9,7 +9,9 @@ from persistence.outbox.publications import Obstacle, read_oldest_publications
 from persistence.outbox.replayed import read_exchanges
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ProcessStatus, list_processes
 from persistence.processes.states import ProcessState
+from worker.component import Component
 from worker.operations.tasks import why_tasks_cannot_run
+from worker.runtime.release import release
 
 _COMMAND_BY_ROLE = {ROLE_CONSUMER: "consume", ROLE_RELAY: "relay"}
 _TEXT_BY_OBSTACLE: dict[str | None, str] = {
@@ -39,9 +41,19 @@ def find_replay_obstacle(database: Database, component_name: str, operation_id: 
     return " ".join(filter(None, obstacles)) or None
 
 
-def _why_role_cannot_work(processes: Sequence[ProcessStatus], role: str) -> str | None:
+def can_follow_messages(component: Component) -> bool:
+    """Tell whether the running relays have our release. Another may not report a new failure."""
+    processes = list_processes(component.database, component.settings.component_name)
+    return all(relay.release == release() for relay in _running(processes, ROLE_RELAY))
+
+
+def _running(processes: Sequence[ProcessStatus], role: str) -> list[ProcessStatus]:
     running_states = (ProcessState.ACTIVE, ProcessState.STANDBY)
-    running = [each for each in processes if each.role == role and each.state in running_states]
+    return [each for each in processes if each.role == role and each.state in running_states]
+
+
+def _why_role_cannot_work(processes: Sequence[ProcessStatus], role: str) -> str | None:
+    running = _running(processes, role)
     if not running:
         return f"No {role} is running. Start `{cli_program_name()} {_COMMAND_BY_ROLE[role]}`."
     responsible = [each for each in running if each.is_active] or running

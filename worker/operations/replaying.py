@@ -25,7 +25,7 @@ from persistence.operations.replays import (
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.replay_dates import describe_dated_commands
-from worker.operations.replay_obstacles import find_replay_obstacle
+from worker.operations.replay_obstacles import can_follow_messages, find_replay_obstacle
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import why_tasks_cannot_run
 from worker.runtime.exceptions import NotReplayable, StopRequested
@@ -53,11 +53,13 @@ class SingleReplayResult(NamedTuple):
     """What the replay of one dead letter has done.
 
     Attributes:
+        operation_id: The id of the replay.
         command_id: The id of the command that was sent, if any.
         drop_reason: Why the dead letter of a subscribed event was deleted without a command.
         date: The date in the future for which the command waits, if any.
     """
 
+    operation_id: int
     command_id: UUID | None
     drop_reason: str | None
     date: datetime | None = None
@@ -219,7 +221,7 @@ class Replay:
             remarks.append(f"Deleted {letters} of events that are duplicates or cause no command.")
         if self.dates:
             remarks.append(describe_dated_commands(len(self.dates)))
-        if not self._waits_for_relay:
+        if self.outgoing_ids and not self._waits_for_relay:
             messages = format_count_with_noun(len(self.outgoing_ids), "message")
             remarks.append(f"Put {messages} back for the relay to publish.")
         return " ".join(remarks) or None
@@ -239,10 +241,12 @@ class Replay:
         """Resend dead letters batch by batch. If an earlier error recurs, return its group's id."""
         started_at = monotonic()
         letter_count = 0
+        self._waits_for_relay = can_follow_messages(self._component)
         # Each command gets one attempt: it has had its retries, and the operator is waiting.
         resender = DeadLetterResender(
             self._component,
             self._operation_id,
+            follows_messages=self._waits_for_relay,
             used_attempts=self._component.settings.max_attempts - 1,
             skip_reasons=self.left,
             is_last_task_attempt=True,
@@ -305,7 +309,8 @@ class Replay:
         last_process_check_at = last_change_at
         while True:
             operation = self._check_in(monotonic() - last_change_at)
-            if not operation.waiting:
+            is_waiting = operation.waiting if self._waits_for_relay else self._awaits_commands()
+            if not is_waiting:
                 return recurring_cause
             results = tally_finished_replayed_commands(
                 self._component.database, self._component_name, self._operation_id
@@ -315,8 +320,6 @@ class Replay:
                 last_change_at = monotonic()
                 poll_interval = MIN_REPLAY_RESULT_POLL_SECONDS
                 continue
-            if not self._waits_for_relay and not self._awaits_commands():
-                return recurring_cause
             seconds_since_check = monotonic() - max(last_change_at, last_process_check_at)
             if seconds_since_check > TASK_PROCESS_CHECK_SECONDS:
                 if obstacle := self._why_tasks_cannot_run():
@@ -400,7 +403,9 @@ def replay_single_letter(
     if body is not None:
         selection["corrected"] = True
     operation_id = operations.begin(actor, selection, asked=1, letter_ids=[letter_id])
-    resender = DeadLetterResender(component, operation_id, corrected_body=body)
+    resender = DeadLetterResender(
+        component, operation_id, can_follow_messages(component), corrected_body=body
+    )
     commands = [each for each in resender.send([letter_id]) if isinstance(each, ReplayedCommand)]
     skip_reason = resender.skip_reasons.get(letter_id)
     drop_reason = resender.drop_reasons.get(letter_id)
@@ -409,7 +414,8 @@ def replay_single_letter(
     operations.end(operation_id, states.DONE, reason, skipped=len(resender.skip_reasons))
     if skip_reason is not None:
         raise NotReplayable(skip_reason)
-    return SingleReplayResult(commands[0].command_id if commands else None, drop_reason, date)
+    command_id = commands[0].command_id if commands else None
+    return SingleReplayResult(operation_id, command_id, drop_reason, date)
 
 
 def plan_replay_batches(

@@ -42,6 +42,7 @@ class DeadLetterResender:
     Attributes:
         component: The component that owns the dead letters.
         operation_id: The id of the replay.
+        follows_messages: Whether to count the results of events, replies and publications.
         used_attempts: How many of its `MAX_ATTEMPTS` each command counts as having used.
         corrected_body: A body that replaces the stored one.
         skip_reasons: Collects why dead letters could not be sent, by their id.
@@ -53,6 +54,7 @@ class DeadLetterResender:
 
     component: Component
     operation_id: int
+    follows_messages: bool = True
     used_attempts: int = 0
     corrected_body: bytes | None = None
     skip_reasons: dict[int, str] = field(default_factory=dict)
@@ -138,8 +140,10 @@ class DeadLetterResender:
             return None
         return kept_aggregate_key(letter) or wait_list_key(self.component, decoded)
 
-    def _store_in_outbox(self, batch: Batch, letter: DeadLetterView) -> ReplayedMessage:
+    def _store_in_outbox(self, batch: Batch, letter: DeadLetterView) -> ReplayedMessage | None:
         place = return_to_outbox(self.component, batch, letter)
+        if not self.follows_messages:
+            return None
         first_failed_at = letter.attempts[0] if letter.attempts else letter.died_at.isoformat()
         return ReplayedMessage(place, _cause_of(letter), first_failed_at)
 

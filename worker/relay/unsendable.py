@@ -141,13 +141,14 @@ def _to_dead_letter(publication: EncodedPublication, reason: str) -> DeadLetter:
     }
     own: object = publication.properties  # Another program may have written the row.
     type_ = own.get("type") if isinstance(own, dict) else None
+    subject = f"A publication for the exchange {publication.exchange!r}"
+    if reason == NO_QUEUE_REASON:  # The filter by text can then select those that a binding takes.
+        subject += f" with the routing key {publication.routing_key!r}"
     if reason == NO_QUEUE_REASON and isinstance(own, dict) and ENCODED_PROPERTY in own:
         reason += _ADVICE_FOR_CALLBACK
     return DeadLetter(
         kind=DEAD_LETTER_KIND_UNSENDABLE,
-        reason=to_storable_text(
-            f"A publication for the exchange {publication.exchange!r}. {reason}"
-        ),
+        reason=to_storable_text(f"{subject}. {reason}"),
         command=StoredCommand(publication.body, properties),
         command_id=publication.command_id,
         type=None if type_ is None else to_storable_text(type_),

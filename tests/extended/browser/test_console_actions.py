@@ -84,6 +84,19 @@ def test_the_cursor_and_the_ticks_follow_their_letters(page, world):
     assert export(page, "button", "Export 2 selected") == [newest - 1, newest]
 
 
+def test_the_back_button_moves_no_tick_to_another_letter(page, world):
+    page.goto("/letters")
+    page.get_by_role("checkbox").first.check()
+    chosen = ticked(page)
+    page.get_by_role("button", name="Replay or purge 1 selected").click()
+    expect(page.get_by_role("heading", name="1 dead letter selected")).to_be_visible()
+    add_letters(world, 1)
+    page.go_back()
+    expect(page.get_by_role("heading", name="201 dead letters")).to_be_visible()
+    page.wait_for_load_state()
+    assert ticked(page) in ([], chosen)
+
+
 def test_export_and_purge_take_the_letters_that_the_page_showed(page, world):
     page.clock.install()
     page.goto("/letters?kind=malformed")
@@ -91,6 +104,8 @@ def test_export_and_purge_take_the_letters_that_the_page_showed(page, world):
     add_letters(world, 1)
     exported = export(page, "link", f"Export {MALFORMED}")
     add_letters(world, 1)
+    refresh(page)
+    expect(page.locator("[data-row]")).to_have_count(MALFORMED + 2)
     page.get_by_role("link", name="Replay or purge").click()
     page.get_by_role("button", name=f"Purge {MALFORMED} dead letters").click()
     expect(page.get_by_text(f"Purged {MALFORMED} dead letters.")).to_be_visible()
@@ -159,6 +174,23 @@ def test_all_of_a_page_refreshes_and_keeps_the_input(page, world):
     expect(page.locator("[data-row]")).to_have_count(2)
     page.keyboard.type("h")
     expect(page.get_by_label("Waiting since")).to_have_value("1h")
+
+
+def test_a_refresh_keeps_a_typed_time_and_an_error_but_no_old_number(page, world):
+    create_waiting_command(world.database)
+    page.clock.install()
+    page.goto("/waiting")
+    page.get_by_text("Send, move or cancel it").click()
+    page.get_by_role("button", name="Move 1 command").click()
+    expect(page.get_by_role("alert")).to_have_text("Enter a time.")
+    page.get_by_role("checkbox", name="Choose command").check()
+    page.locator("#chosen").get_by_label("Move to").fill("2")
+    create_waiting_command(world.database)
+    refresh(page)
+    expect(page.get_by_role("button", name="Move 2 commands")).to_be_visible()
+    expect(page.get_by_role("alert")).to_have_text("Enter a time.")
+    page.keyboard.type("h")
+    expect(page.locator("#chosen").get_by_label("Move to")).to_have_value("2h")
 
 
 def test_a_long_id_leaves_room_for_the_other_columns(page, world):

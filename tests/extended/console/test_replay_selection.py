@@ -62,27 +62,28 @@ def test_a_dry_run_tells_the_held_from_the_cancelled(database, dead):
         cancel_waiting_command(component(database), create_waiting_command(database))
     store_dead_letter(database, wrong())
     cancelled, invalid = json.loads(dead("groups", "--json").stdout)
-    preview = dead("replay", "--all", "--dry-run").stdout
+    preview = dead("replay", "--all", "--dry-run").stderr
     assert "2 cancelled commands" in preview
     assert "hold" not in preview
 
     for group in (cancelled, invalid):
         dead("group", group["id"], "--hold")
     for option in ("--dry-run", "--yes"):
-        told = dead("replay", "--all", option).stdout
+        told = dead("replay", "--all", option).stderr
         assert "2 cancelled commands" in told
         assert "1 dead letter whose cause is on hold" in told
-    preview = dead("replay", "--kind", "cancelled", "--dry-run").stdout
+    preview = dead("replay", "--kind", "cancelled", "--dry-run").stderr
     assert "2 dead letters whose cause is on hold" in preview
     assert "cancelled command" not in preview
-    assert "leaves out" not in dead("replay", "--group", cancelled["id"], "--dry-run").stdout
+    assert "leaves out" not in dead("replay", "--group", cancelled["id"], "--dry-run").output
 
 
 @on_sqlite
 def test_an_id_that_the_filter_excludes_is_not_replayed(database, dead):
     (letter_id,) = ReplayScenario(database).failed(1)
-    preview = dead("replay", str(letter_id), "99", "--kind", "invalid", "--dry-run").stdout
-    assert "0 dead letters can be read and would be sent; 1 would be skipped." in preview
+    result = dead("replay", str(letter_id), "99", "--kind", "invalid", "--yes")
+    assert (result.exit_code, rows(database, retries)) == (2, [])
+    assert f"exclude these IDs: {letter_id}." in result.stderr
 
 
 @on_sqlite

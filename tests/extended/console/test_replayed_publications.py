@@ -100,9 +100,20 @@ def test_one_that_dies_again_stops_the_replay_and_keeps_its_place(client, relay)
 
 
 @on_sqlite
+def test_beside_a_relay_of_another_release_nothing_counts_as_published(client, database, relay):
+    relay.lose_publications(3)
+    store_status_report(database, "tests", replace(SIGN, role="relay", release="0.9"))
+    path = begin(client, 3)
+    assert end_of(client, path) == {"state": "done", "sent": 3}
+    relay.publish(relay.take())
+    assert end_of(client, path) == {"state": "done", "sent": 3}
+    assert "Put 3 messages back" in client.get(path, headers=HTML).text
+
+
+@on_sqlite
 def test_the_lists_name_the_routing_key_and_the_aggregate(client, relay):
     relay.lose_publications(1)
-    (letter,) = client.get("/letters").json()["letters"]
+    (letter,) = client.get("/letters", params={"text": "routing key ''"}).json()["letters"]
     for path in ("/letters", f"/letters/{letter['id']}", f"/groups/{letter['group']}"):
         assert "of gauge <code>1</code>" in client.get(path, headers=HTML).text
 
@@ -125,8 +136,8 @@ def test_a_single_event_or_reply_is_counted_too(client, relay, kind):
 
     def replay() -> str:
         (letter,) = client.get("/letters").json()["letters"]
-        client.post(f"/letters/{letter['id']}/replay")
-        return f"/operations/{client.get('/operations').json()['operations'][0]['id']}"
+        answer = client.post(f"/letters/{letter['id']}/replay")
+        return f"/operations/{answer.json()['operation']}"
 
     with relay.component.open_batch() as batch:
         message = OutgoingMessage("thing.Updated", "{}", "m", "c", 0, {})

@@ -43,5 +43,6 @@ def test_the_filters_and_the_command_line_take_it_too(sqlite, monkeypatch):
     period = {"since": "2020-01-01 00:00 UTC", "until": "2999-01-01 UTC"}
     with console(sqlite) as client:
         assert len(client.get("/letters", params=period).json()["letters"]) == 1
+        assert client.get("/letters", params={"since": "18:00 UTC"}).status_code == 200
     assert "invalid" in worker("dead", "list", "--since", period["since"]).stdout
     assert worker("audit", "list", "--since", "18:00 UTC").exit_code == 0

@@ -300,6 +300,8 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_inbox_recorded_at",
         "ix_inbox_subject",
         "ix_inbox_untyped",
+        "ix_operation_commands_outbox",
+        "ix_operation_commands_publication",
         "ix_outbox_events",
         "ix_outbox_replies",
         "ix_retries_due",

@@ -366,7 +366,7 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
     assert len(rows(postgresql, dead_letters)) == 3
     plan, result = rows(postgresql, audit)
     assert (plan["action"], plan["parameters"]["commands"]) == ("waiting cancel", 3)
-    assert (result["action"], result["parameters"]["commands"]) == ("waiting cancel result", 2)
+    assert (result["action"], result["parameters"]["changed"]) == ("waiting cancel result", 2)
     assert result["parameters"]["unchanged"] == {"ended": 1}
 
 

@@ -14,7 +14,7 @@ from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
 from worker.operations.actions import dead_letter_selection_from_options
 from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
 from worker.runtime.exceptions import InvalidInput
-from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
+from worker.runtime.units import PAST_TIME_CLICK_TYPE
 
 # `parse_field` of a request, which raises, or `parse_filter_field`, which notes errors for a form.
 FieldParser = Callable[[str, "click.ParamType[Any]"], Any]
@@ -24,8 +24,8 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "type": click.STRING,
     "group": click.STRING,
     "text": click.STRING,
-    "since": DURATION_OR_TIME_CLICK_TYPE,
-    "until": DURATION_OR_TIME_CLICK_TYPE,
+    "since": PAST_TIME_CLICK_TYPE,
+    "until": PAST_TIME_CLICK_TYPE,
     "operation": click.IntRange(0, MAX_DATABASE_INTEGER),
 }
 # The type of the aggregate's id depends on the component, so these two are parsed apart.

@@ -177,7 +177,8 @@ def replay_one_dead_letter(request: ConsoleRequest) -> Response:
 def _report_no_command(request: ConsoleRequest, result: SingleReplayResult) -> Response:
     """Answer that a replay has sent no command, with the reason if it has dropped an event."""
     dropped = {"dropped": result.drop_reason} if result.drop_reason else {}
-    return request.redirect_or_json("/operations", letters=1, command_id=None, **dropped)
+    answer = {"letters": 1, "command_id": None, "operation": result.operation_id, **dropped}
+    return request.redirect_or_json(f"/operations/{result.operation_id}", **answer)
 
 
 def resend_edited_dead_letter(request: ConsoleRequest) -> Response:

@@ -93,7 +93,7 @@ def send_command(request: ConsoleRequest) -> Response:
     else:
         nullable_names = _nullable_field_names(request, entry["name"])
         body = command_body_from_form(entry["payload"], fields, nullable_names)
-    if request.submission_id and not request.field("check"):
+    if request.submission_id:
         # The consumer then recognizes a repeat, even if this console was restarted in between.
         body = {command_id_json_key(entry): str(request.submission_id), **body}
     command = build_routed_draft(request.app_state.component, entry["name"], body)

@@ -5,12 +5,15 @@ import { installKeyboardShortcuts } from "./keys.js";
 import { refreshPeriodically } from "./refresh.js";
 
 // Show the number of selected rows in the buttons that act on them.
+// Their checkboxes have `autocomplete="off"`, because the Back button would restore the ticks by position.
 function showSelection() {
   const count = document.querySelectorAll("[data-row] :checked").length;
   for (const number of document.querySelectorAll("[data-chosen-count]")) number.textContent = count;
 }
 document.addEventListener("change", showSelection);
-addEventListener("pageshow", showSelection); // The browser's Back button restores the ticks.
+
+// After an export, the buttons keep their rows. So a purge deletes no dead letter that has come since.
+document.addEventListener("click", ({ target }) => target.closest("[data-export]")?.parentElement.setAttribute("data-keep", ""));
 
 // If the user limits a replay to the first letters, use that number in the button and the confirmation.
 for (const form of document.querySelectorAll("[data-letter-count]")) {

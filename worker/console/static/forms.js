@@ -8,7 +8,7 @@ export function installFormHandlers() {
     const [form, button] = [event.target, event.submitter];
     if ((button?.getAttribute("formmethod") ?? form.getAttribute("method")) !== "post") return;
     event.preventDefault();
-    if (!form.ariaBusy) submit(form, button);
+    if (!form.ariaBusy && !form.hasAttribute("data-sent")) submit(form, button);
   });
   // A form that was sent is a new one as soon as the user changes it.
   document.addEventListener("input", ({ target: { form } }) => {
@@ -58,6 +58,8 @@ async function postAndFollow(form, action, body, button) {
     if (!(error instanceof TypeError)) throw error; // That is the error of the network.
   }
   const note = Object.assign(document.createElement("span"), { className: "wrong", role: "alert", textContent: text });
+  note.setAttribute("data-keep", "");
+  form.toggleAttribute("data-keep", text === NO_ANSWER); // A refresh would give the form a new id.
   (form.querySelector(`[name="${CSS.escape(field)}"]:not([type=hidden])`) ?? button ?? form.lastElementChild).after(note);
   return false;
 }
@@ -75,8 +77,10 @@ async function postAndShowResult(form, action, body) {
   }
   if (reply.error || reply.fits) return false;
   form.setAttribute("data-sent", "");
+  form.ariaBusy = null; // The buttons stay disabled, but screen readers must announce the outcome.
   for (const button of form.closest("[data-single-action]")?.querySelectorAll("button") ?? []) button.disabled = true;
   if (reply.command_id) pollAndShowOutcome(result, reply.command_id);
+  else if (!reply.dropped) location.assign(`../operations/${reply.operation}`); // That page follows an event or a publication.
   return true;
 }
 

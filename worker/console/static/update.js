@@ -18,7 +18,7 @@ export function updateElement(element, fresh) {
 
 // A form that the user is working on stays whole, because its hidden fields tell what the user has seen.
 function isInUse(element) {
-  if (element.matches("[data-keep], form[aria-busy], form:has([role=alert])")) return true;
+  if (element.matches("[data-keep], form[aria-busy]")) return true;
   const fields = element.matches("form") ? element.querySelectorAll("input:not([type=checkbox]), textarea") : [];
   return [...fields].some((field) => field.value !== field.defaultValue);
 }
@@ -29,7 +29,7 @@ function updateChildren(parent, fresh) {
   for (const node of [...unmatched.values()].flat()) {
     // A row that the user has chosen may only have moved to the next page.
     if (node.matches?.("[data-row]:is(:focus-within, :has(:checked))")) node.classList.add("gone");
-    else node.remove();
+    else if (!node.matches?.("[data-keep][role=alert]")) node.remove();
   }
   let next = parent.firstChild;
   for (const [match, child] of pairs) {
@@ -43,7 +43,7 @@ function updateChildren(parent, fresh) {
 // Nodes with equal keys are matched in their order. A row is known by its link, and a button by its action.
 function keyOf(node) {
   if (!(node instanceof Element)) return node.nodeName;
-  if (node.id) return `#${node.id}`;
+  if (node.hasAttribute("id")) return `#${node.getAttribute("id")}`; // In a form, `.id` may be a field.
   const link = node.matches("[data-row]") ? (node.querySelector("a.cause") ?? node.querySelector("a")) : null;
   const names = ["name", "action", "formaction"].map((name) => node.getAttribute(name));
   const value = node.matches("option, button") ? node.value : null;
