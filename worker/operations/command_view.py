@@ -204,7 +204,7 @@ class CommandView:
         for sentence in filter(None, [self._describe_attempts(), self.reason]):
             yield Note("", sentence)
         if self.last_error:
-            yield Note("last error", self.last_error, is_error=True)
+            yield Note("last error", self.last_error, is_error=self.state != APPLIED)
 
     def facts(self) -> Iterator[Note]:
         """Yield all that is known of it, for a view of this command alone."""
@@ -225,7 +225,7 @@ class CommandView:
             yield _command_note("blocked by", self.wait.blocked_by)
         yield from self._common_notes()
         if self.last_error:
-            yield Note("last error", self.last_error, is_error=True)
+            yield Note("last error", self.last_error, is_error=self.state != APPLIED)
         if self.wait and self.wait.is_task:
             yield Note("task", _describe_task(self.wait), is_error=self.wait.may_have_run)
         elif self.kind is EntryKind.TASK and self.state == APPLIED:

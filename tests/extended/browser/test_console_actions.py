@@ -117,7 +117,7 @@ def test_a_purge_and_a_cancellation_show_what_goes_and_ask(page, world):
     before = world.views.count(ALL_DEAD_LETTERS)
     page.goto("/letters/1")
     page.get_by_text("Purge 1 dead letter").click()
-    expect(page.get_by_role("link", name="RuntimeError: a bug")).to_be_visible()
+    expect(page.get_by_role("link", name="RuntimeError: a bug")).to_have_count(2)
     assert world.views.count(ALL_DEAD_LETTERS) == before
     page.get_by_role("button", name="Purge 1 dead letter").click()
     expect(page.get_by_text("Purged 1 dead letter.")).to_be_visible()

@@ -202,7 +202,13 @@ def test_the_preview_names_the_filter_and_each_cause_with_its_hold_and_note(clie
     (group,) = client.get("/groups").json()["groups"]
     client.post(f"/groups/{group['id']}", data={"note": "asked the shop", "on_hold": "true"})
     shown = page(client, "/letters/chosen?kind=invalid&until=0s")
-    for text in ("kind <code>invalid", group["reason"], "asked the shop", '"badge held"'):
+    for text in (
+        "kind <code>invalid",
+        group["reason"],
+        "asked the shop",
+        '"badge held"',
+        '"value": 7',
+    ):
         assert text in shown
     assert re.search(r'name="until" value="20\d\d-', shown)
     client.post("/waiting/cancel", data={"id": str(create_waiting_command(database))})

@@ -114,7 +114,7 @@ def test_beside_a_relay_of_another_release_nothing_counts_as_published(client, d
 def test_the_lists_name_the_routing_key_and_the_aggregate(client, relay):
     relay.lose_publications(1)
     (letter,) = client.get("/letters", params={"text": "routing key ''"}).json()["letters"]
-    for path in ("/letters", f"/letters/{letter['id']}", f"/groups/{letter['group']}"):
+    for path in ("/letters", "/letters/chosen", f"/groups/{letter['group']}"):
         assert "of gauge <code>1</code>" in client.get(path, headers=HTML).text
 
 

@@ -9,6 +9,7 @@ from starlette.responses import Response
 from persistence.inbox.reader import MAX_SEARCHED_ROWS
 from persistence.waiting.reports.agendas import MAX_EXAMINED_PLANNED
 from schemas.codec import uuid_or_none
+from worker.console.errors import RequestError
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
@@ -77,7 +78,7 @@ def _look_up_and_redact(request: ConsoleRequest, search_text: str) -> CommandRep
     """Look up a command by its id, for a user who may not search the content of messages."""
     if uuid_or_none(search_text) is None:
         # The text cannot be a command id, so this would search text that senders have written.
-        request.require_roles(ROLE_VIEW_MESSAGE_BODIES)
+        raise RequestError(403, "Without the role bodies, you can search only for a command's id.")
     state = request.app_state
     report = command_status.look_up_command(state.component, state.read_database, search_text)
     redactor = request.redactor

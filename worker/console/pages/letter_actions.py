@@ -35,6 +35,7 @@ from worker.runtime.units import format_count_with_noun
 MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW = 2000
 MAX_REASONS_IN_REPLAY_PREVIEW = 10
 MAX_CAUSES_IN_REPLAY_PREVIEW = 10
+MAX_LISTED_LETTERS = 10
 MAX_CONCURRENT_REPLAYS = 3
 MIN_REPLAY_MESSAGES_PER_SECOND = 0.1
 MAX_REPLAY_MESSAGES_PER_SECOND = 1_000_000
@@ -68,12 +69,15 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
         **_notice_about_replayed_tasks(state, selection, letter_ids),
     }
     causes = state.dead_letter_groups.largest(MAX_CAUSES_IN_REPLAY_PREVIEW, selection)
+    letters = [] if request.wants_json else state.dead_letters.newest(selection, MAX_LISTED_LETTERS)
+    request.audit_body_access(letters=[letter.id for letter in letters])
     left_out = LeftOut(held=0, cancelled=0)
     if data["everything"] != data["count"]:
         left_out = state.dead_letters.count_left_out(selection)
     return request.render(
         "replay_preview.html",
         data,
+        letters=[request.redactor.redact_dead_letter(letter) for letter in letters],
         left_out=left_out,
         filters=filters,
         causes=[request.redactor.redact_group(cause) for cause in causes],

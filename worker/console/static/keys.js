@@ -11,16 +11,21 @@ export function installKeyboardShortcuts() {
     next.scrollIntoView({ block: "nearest" });
   };
   const elementForKey = (key) => [...document.querySelectorAll(`[data-key="${key}"]`)].find((each) => each.checkVisibility());
+  const search = () => {
+    elementForKey("c")?.focus();
+    elementForKey("c")?.select();
+  };
   const actions = {
     j: () => moveCursor(1),
     k: () => moveCursor(-1),
     x: () => row()?.querySelector("input[type=checkbox]")?.click(),
     r: () => elementForKey("r")?.click(),
     e: () => elementForKey("e")?.focus(),
-    c: () => elementForKey("c")?.focus(),
+    c: search,
     "/": () => {
       document.querySelector(".fold")?.setAttribute("open", "");
-      elementForKey("/")?.focus();
+      if (elementForKey("/")) elementForKey("/").focus();
+      else search();
     },
     "?": () => document.getElementById("keys").showModal(),
   };

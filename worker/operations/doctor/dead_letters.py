@@ -82,7 +82,6 @@ def _describe_repair(group: DeadLetterGroup) -> str:
         return (
             "These events do not fit their subscription. Change its dataclass, or its `id`, to read"
             f" what the publisher sends. Deploy that, then run `{replay} --group {group.id}`."
-            f" If only their bodies are wrong, correct each: `{replay} {group.samples[0]} --edit`."
         )
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
         return f"Correct and replay each message, as in `{replay} {group.samples[0]} --edit`."
