@@ -138,7 +138,7 @@ class ConsoleRequest(Request):
         """
         if self.method != "POST" or not self.field(FORM_ID_FIELD):
             return None
-        submission = json_text([self.actor_name, self.url.path, self.fields])
+        submission = json_text([self.actor_name, self.url.path, sorted(self.fields)])
         return UUID(bytes=sha256(submission.encode()).digest()[:16], version=4)
 
     def require_storable_fields(self) -> None:
@@ -226,8 +226,8 @@ class ConsoleRequest(Request):
     def audit_body_access(self, **viewed: object) -> None:
         """Record in the audit and in the log that the user is viewing message bodies.
 
-        A page that refreshes itself is recorded only once. Nothing is recorded if the page shows
-        no bodies.
+        A page that refreshes itself is recorded again only if it shows other items. Nothing is
+        recorded if the page shows no bodies.
 
         Args:
             **viewed: The ids of the items on the page, by the kind of item.
@@ -238,7 +238,8 @@ class ConsoleRequest(Request):
             or self.filter_errors
         ):
             return
-        is_repeated = self.app_state.recent_views.remember_view(self.actor_name, str(self.url))
+        view = f"{self.url} {viewed}"
+        is_repeated = self.app_state.recent_views.remember_view(self.actor_name, view)
         if is_repeated:
             return
         self.log_body_access(**viewed)

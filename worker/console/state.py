@@ -32,7 +32,7 @@ MAX_CONCURRENT_SEARCHES = READ_POOL_CONNECTIONS // 2
 
 REPLAY_SHUTDOWN_TIMEOUT_SECONDS = 5.0
 
-# A user's repeated views of one URL get a single audit entry, unless they are this far apart.
+# A user's repeated views of one page get a single audit entry, unless they are this far apart.
 REPEATED_VIEW_SECONDS = 60.0
 
 
@@ -144,12 +144,12 @@ class BackgroundReplays:
 
 
 class RecentViews:
-    """The URLs that each user has viewed within `REPEATED_VIEW_SECONDS`."""
+    """The pages, with their items, that each user has viewed within `REPEATED_VIEW_SECONDS`."""
 
     def __init__(self) -> None:
-        self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
+        self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and page.
 
-    def remember_view(self, user_name: str, url: str) -> bool:
+    def remember_view(self, user_name: str, page: str) -> bool:
         """Record a view, and drop old ones. Return whether it repeats a recent view."""
         now = monotonic()
         recent_views = {
@@ -157,8 +157,8 @@ class RecentViews:
             for view, viewed_at in self._last_viewed_at.items()
             if now - viewed_at < REPEATED_VIEW_SECONDS
         }
-        is_repeated = (user_name, url) in recent_views
-        recent_views[user_name, url] = now
+        is_repeated = (user_name, page) in recent_views
+        recent_views[user_name, page] = now
         # Replace the dictionary instead of changing it, because other threads iterate over it.
         self._last_viewed_at = recent_views
         return is_repeated

@@ -35,9 +35,7 @@ def find_replay_obstacle(database: Database, component_name: str, operation_id: 
         obstacles.append(task_obstacle or _why_role_cannot_work(processes, ROLE_CONSUMER))
     if awaited.message_count:
         obstacles.append(_why_role_cannot_work(processes, ROLE_RELAY))
-    if awaited.publication_ids:
-        exchanges = read_exchanges(database, awaited.publication_ids)
-        obstacles += _describe_blocked_exchanges(*scope, exchanges)
+        obstacles.append(describe_blocked_exchanges(*scope, operation_id))
     return " ".join(filter(None, obstacles)) or None
 
 
@@ -45,6 +43,12 @@ def can_follow_messages(component: Component) -> bool:
     """Tell whether the running relays have our release. Another may not report a new failure."""
     processes = list_processes(component.database, component.settings.component_name)
     return all(relay.release == release() for relay in _running(processes, ROLE_RELAY))
+
+
+def why_relay_cannot_work(component: Component) -> str | None:
+    """Return why no relay publishes anything; None if one does."""
+    processes = list_processes(component.database, component.settings.component_name)
+    return _why_role_cannot_work(processes, ROLE_RELAY)
 
 
 def _running(processes: Sequence[ProcessStatus], role: str) -> list[ProcessStatus]:
@@ -63,11 +67,17 @@ def _why_role_cannot_work(processes: Sequence[ProcessStatus], role: str) -> str 
     return f"The {role} is {troubles[0].label}."
 
 
-def _describe_blocked_exchanges(
-    database: Database, component_name: str, exchanges: set[str]
-) -> list[str]:
-    return [
+def describe_blocked_exchanges(
+    database: Database, component_name: str, operation_id: int
+) -> str | None:
+    """Return why the exchanges of a replay's unsent publications take none; None if they do."""
+    publication_ids = read_awaited(database, operation_id).publication_ids
+    if not publication_ids:
+        return None
+    exchanges = read_exchanges(database, publication_ids)
+    sentences = [
         _TEXT_BY_OBSTACLE[oldest.obstacle].format(oldest.exchange)
         for oldest in read_oldest_publications(database, component_name)
         if oldest.exchange in exchanges and oldest.obstacle in _TEXT_BY_OBSTACLE
     ]
+    return " ".join(sentences) or None

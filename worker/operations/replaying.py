@@ -25,7 +25,11 @@ from persistence.operations.replays import (
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.replay_dates import describe_dated_commands
-from worker.operations.replay_obstacles import can_follow_messages, find_replay_obstacle
+from worker.operations.replay_obstacles import (
+    can_follow_messages,
+    describe_blocked_exchanges,
+    why_relay_cannot_work,
+)
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import why_tasks_cannot_run
 from worker.runtime.exceptions import NotReplayable, StopRequested
@@ -65,8 +69,8 @@ class SingleReplayResult(NamedTuple):
     date: datetime | None = None
 
 
-class _TasksCannotRunError(Exception):
-    """A replayed task waits, and nothing will run it. The message says why, and what to do."""
+class _CannotContinueError(Exception):
+    """A replayed task cannot run, or an exchange takes nothing. The message says which."""
 
 
 class Replay:
@@ -85,8 +89,8 @@ class Replay:
     after 5 seconds, and those that it has sent keep waiting.
 
     An event, a reply or a publication has ended when the relay has published it, or has made a dead
-    letter of it again. If no relay can publish them, the replay stops waiting for these after 5
-    seconds, and puts the others back too.
+    letter of it again. If no relay works, the replay stops waiting for these after 5 seconds, and
+    puts the others back too. If an exchange is missing or refuses them, the replay stops.
 
     Otherwise each dead letter is treated as by `replay_dead_letter`.
 
@@ -192,7 +196,7 @@ class Replay:
             if recurring_cause:
                 state = states.STOPPED
                 reason = self._recurring_failure_message(recurring_cause)
-        except _TasksCannotRunError as error:
+        except _CannotContinueError as error:
             state = states.STOPPED
             reason = f"{error} The tasks that were sent wait for that; afterwards, replay the rest."
         except KeyboardInterrupt, StopRequested:
@@ -322,11 +326,11 @@ class Replay:
                 continue
             seconds_since_check = monotonic() - max(last_change_at, last_process_check_at)
             if seconds_since_check > TASK_PROCESS_CHECK_SECONDS:
-                if obstacle := self._why_tasks_cannot_run():
+                if obstacle := self._why_it_cannot_continue():
                     if recurring_cause:
                         return recurring_cause
-                    raise _TasksCannotRunError(obstacle)
-                if self._is_relay_held_up():
+                    raise _CannotContinueError(obstacle)
+                if why_relay_cannot_work(self._component):
                     self._waits_for_relay = False
                 last_process_check_at = monotonic()
             sleep(poll_interval)
@@ -335,15 +339,12 @@ class Replay:
     def _awaits_commands(self) -> bool:
         return read_awaited(self._component.database, self._operation_id).command_count > 0
 
-    def _is_relay_held_up(self) -> bool:
+    def _why_it_cannot_continue(self) -> str | None:
         scope = (self._component.database, self._component_name)
-        return not self._awaits_commands() and bool(
-            find_replay_obstacle(*scope, self._operation_id)
+        task_obstacle = why_tasks_cannot_run(
+            *scope, replayed_task_types(*scope, self._operation_id)
         )
-
-    def _why_tasks_cannot_run(self) -> str | None:
-        scope = (self._component.database, self._component_name)
-        return why_tasks_cannot_run(*scope, replayed_task_types(*scope, self._operation_id))
+        return task_obstacle or describe_blocked_exchanges(*scope, self._operation_id)
 
     def _record_causes_and_find_repeat(self, results: Sequence[Any]) -> str | None:
         """Remember the error groups of failed replayed commands. Return one seen before, if any."""

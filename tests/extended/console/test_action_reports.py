@@ -87,6 +87,23 @@ def test_a_form_that_is_posted_again_gets_the_first_answer(client, database):
 
 
 @on_sqlite
+def test_the_order_of_the_ticked_rows_makes_no_new_form(client, database):
+    ids = [str(create_waiting_command(database)) for _ in range(2)]
+    for order in (ids, ids[::-1]):
+        assert client.post("/waiting/now", data={"id": order, "form_id": "a"}).is_success
+    assert len(actions(database)) == 1
+
+
+@on_sqlite
+def test_a_list_that_refreshes_is_audited_again_if_it_shows_another_body(client, database):
+    for _ in range(2):
+        store_dead_letter(database, wrong())
+        page(client, "/letters")
+        page(client, "/letters")
+    assert [row["parameters"]["letters"] for row in rows(database, audit)] == [[1], [2, 1]]
+
+
+@on_sqlite
 def test_a_form_that_was_refused_can_be_posted_again(client, database):
     form = {"all": 1, "count": 1, "form_id": "a"}
     assert client.post("/waiting/now", data=form).status_code == 409

@@ -19,6 +19,7 @@ from tests.support.databases import on_sqlite
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.relay.unsendable import NO_QUEUE_REASON, give_up_message, set_publications_aside
+from worker.runtime.release import release
 
 EXCHANGE = with_publications.PUBLICATION_EXCHANGES[1]
 HTML = {"accept": "text/html"}
@@ -163,3 +164,25 @@ def test_a_replay_says_that_it_waits_for_a_relay_or_an_exchange(client, database
     assert client.get(path).json()["obstacle"] is None
     relay.session.record_obstacle(EXCHANGE, Obstacle.MISSING)
     assert f"{EXCHANGE!r} is missing" in client.get(path).json()["obstacle"]
+
+
+@on_sqlite
+@pytest.mark.parametrize(
+    ("has_relay", "end"),
+    [
+        (True, {"state": "stopped", "sent": 1, "waiting": 1, "cancelled": 2}),
+        (False, {"state": "done", "sent": 3, "waiting": 3}),
+    ],
+    ids=["a missing exchange stops it", "it goes on without a relay"],
+)
+def test_a_replay_does_not_wait_forever(client, database, relay, monkeypatch, has_relay, end):
+    monkeypatch.setattr("worker.operations.replaying.TASK_PROCESS_CHECK_SECONDS", 0.1)
+    relay.lose_publications(3)
+    if has_relay:
+        report = replace(SIGN, role="relay", is_active=True, release=release())
+        store_status_report(database, "tests", report)
+    path = begin(client, 3)
+    relay.take()
+    if has_relay:
+        relay.session.record_obstacle(EXCHANGE, Obstacle.MISSING)
+    assert end_of(client, path) == end

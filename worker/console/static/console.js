@@ -12,8 +12,16 @@ function showSelection() {
 }
 document.addEventListener("change", showSelection);
 
-// After an export, the buttons keep their rows. So a purge deletes no dead letter that has come since.
-document.addEventListener("click", ({ target }) => target.closest("[data-export]")?.parentElement.setAttribute("data-keep", ""));
+// After an export, the list keeps its rows. So a purge deletes no dead letter that has come since.
+document.addEventListener("click", ({ target }) => {
+  const link = target.closest("[data-export]");
+  if (!link) return;
+  const address = new URL(location);
+  for (const [name, value] of new URL(link.href).searchParams) {
+    if (["up_to", "since", "until"].includes(name)) address.searchParams.set(name, value);
+  }
+  history.replaceState(null, "", address);
+});
 
 // If the user limits a replay to the first letters, use that number in the button and the confirmation.
 for (const form of document.querySelectorAll("[data-letter-count]")) {
