@@ -198,7 +198,7 @@ class Replay:
                 reason = self._recurring_failure_message(recurring_cause)
         except _CannotContinueError as error:
             state = states.STOPPED
-            reason = f"{error} The tasks that were sent wait for that; afterwards, replay the rest."
+            reason = f"{error} What was sent keeps waiting. After the repair, replay the rest."
         except KeyboardInterrupt, StopRequested:
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
