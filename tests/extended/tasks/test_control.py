@@ -158,7 +158,7 @@ def test_a_replay_of_many_stops_at_a_paused_type(system):
     errands.call("pause", CALL)
     with pytest.raises(CalledProcessError) as stopped:
         errands.call("dead", "replay", "--all", "--yes")
-    assert "worker resume task.Call`. The tasks that were sent wait" in stopped.value.stderr
+    assert "worker resume task.Call`. What was sent keeps waiting" in stopped.value.stderr
 
 
 # Giving up
