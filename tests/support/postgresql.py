@@ -23,6 +23,14 @@ _RIGHTS = f"""
     ALTER DEFAULT PRIVILEGES GRANT USAGE ON SEQUENCES TO {WORKER}
 """
 
+# A test that sets the schema's version back needs this, so that later migrations can run again.
+DROP_COLUMNS_AFTER_C035 = """
+    ALTER TABLE inbox DROP event_digest;
+    ALTER TABLE operations DROP published, DROP letter_ids;
+    ALTER TABLE operation_commands
+        DROP outbox_id, DROP publication_id, DROP first_failed_at, DROP failure
+"""
+
 
 def as_worker(url: str) -> str:
     """Return the URL with which the processes of a component log in; SQLite knows no users."""

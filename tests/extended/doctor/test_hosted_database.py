@@ -18,7 +18,7 @@ from tests.support import interpreter, pages
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.doctor import only_finding
-from tests.support.postgresql import WORKER, as_worker
+from tests.support.postgresql import DROP_COLUMNS_AFTER_C035, WORKER, as_worker
 from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import install_programs, server_folder
@@ -184,7 +184,7 @@ def test_migrate_revokes_what_the_host_grants_by_default_or_prints_how(
 def test_the_upgrade_takes_our_existing_tables_from_a_web_role(url, grant, kept):
     execute(url, f"CREATE TABLE articles (id serial); GRANT {grant} TO anon")
     execute(url, "UPDATE alembic_version SET version_num = 'c035'")
-    execute(url, "ALTER TABLE inbox DROP COLUMN event_digest")
+    execute(url, DROP_COLUMNS_AFTER_C035)
     of_worker = usable_by(url, WORKER)
     migrate(Database(url))
     assert usable_by(url, "anon") == kept

@@ -8,7 +8,7 @@ from sqlalchemy import text
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.migrating import migrate
-from tests.support.postgresql import connect
+from tests.support.postgresql import DROP_COLUMNS_AFTER_C035, connect
 from tests.support.waiting import wait_for
 
 SELECT_DUE_INDEXES = text("""
@@ -22,17 +22,6 @@ SELECT_WAITING_STEP = text("""
 STORE_COMMAND = text("""
     INSERT INTO retries (component, due_at, body, properties) VALUES ('tests', now(), '', '{}')
 """)
-LATER_COLUMNS = {
-    "inbox": ["event_digest"],
-    "operations": ["published", "letter_ids"],
-    "operation_commands": ["outbox_id", "publication_id", "first_failed_at", "failure"],
-}
-
-
-def drop_later_columns(owner):
-    for table, columns in LATER_COLUMNS.items():
-        for column in columns:
-            owner.execute(text(f"ALTER TABLE {table} DROP COLUMN {column}"))
 
 
 @pytest.mark.parametrize(
@@ -46,7 +35,7 @@ def test_a_step_that_waits_for_a_reader_stops_no_command_and_can_be_repeated(
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
         later_tables = "incoming_commands, remembered_migrations, outbox_publications"
         owner.execute(text(f"DROP TABLE {later_tables} CASCADE"))
-        drop_later_columns(owner)
+        owner.execute(text(DROP_COLUMNS_AFTER_C035))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c030'"))
         reader.execute(text(f"BEGIN ISOLATION LEVEL {isolation}"))
         reader.execute(text("SELECT count(*) FROM retries"))
@@ -73,7 +62,7 @@ def test_the_drop_of_an_index_stops_no_command_and_can_be_repeated(postgresql_co
     select_index = text("SELECT to_regclass('ix_retries_undated')")
     with connect(url) as owner, ThreadPoolExecutor() as pool, connect(url) as reader:
         owner.execute(text("CREATE INDEX ix_retries_undated ON retries (component)"))
-        drop_later_columns(owner)
+        owner.execute(text(DROP_COLUMNS_AFTER_C035))
         owner.execute(text("UPDATE alembic_version SET version_num = 'c034'"))
         reader.execute(text("BEGIN"))
         reader.execute(text("SELECT count(*) FROM retries"))
