@@ -5,23 +5,21 @@ history of one aggregate. Each time is the median of three requests.
 """
 
 import sys
-from dataclasses import replace
 from statistics import median
 from time import monotonic
 
 from benchmarks.copies import CAUSE_PREFIX, copy_applied, copy_dead_letters, copy_history
-from benchmarks.databases import empty_database
 from benchmarks.planned import (
     PAGES,
-    TASK_SECONDS,
     get_page,
+    measure_on_each_database,
     place_orders,
     run_command,
     running_with_console,
 )
-from benchmarks.servers import Servers, servers
+from benchmarks.servers import Servers
 from benchmarks.stage import stage
-from benchmarks.systems import System, system_with_tasks
+from benchmarks.systems import System
 from benchmarks.workload import Workload
 
 REQUEST_COUNT = 3
@@ -42,11 +40,7 @@ FURTHER_PAGES = (
 
 
 def main(rows: int = 1_000_000) -> None:
-    orders = system_with_tasks(TASK_SECONDS)
-    orders = replace(orders, environment=orders.environment | {"BENCH_DEADLINE_DAYS": "1"})
-    with servers(print) as running, empty_database(running):
-        measure(replace(orders, name="PostgreSQL"), running, rows)
-        measure(replace(orders, name="SQLite", sqlite=True), running, rows)
+    measure_on_each_database(measure, rows)
 
 
 def measure(system: System, running: Servers, rows: int) -> None:

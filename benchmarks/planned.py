@@ -6,7 +6,7 @@ page of the console and each command. An order sets a deadline, and causes a tas
 
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from statistics import median
@@ -76,11 +76,16 @@ COMMANDS = (
 
 
 def main(rows: int = 1_000_000) -> None:
+    measure_on_each_database(measure, rows)
+
+
+def measure_on_each_database(run: Callable[[System, Servers, int], None], rows: int) -> None:
+    """Call `run` with a system of orders on PostgreSQL, and then with one on SQLite."""
     orders = system_with_tasks(TASK_SECONDS)
     orders = replace(orders, environment=orders.environment | {"BENCH_DEADLINE_DAYS": "1"})
     with servers(print) as running, empty_database(running):
-        measure(replace(orders, name="PostgreSQL"), running, rows)
-        measure(replace(orders, name="SQLite", sqlite=True), running, rows)
+        run(replace(orders, name="PostgreSQL"), running, rows)
+        run(replace(orders, name="SQLite", sqlite=True), running, rows)
 
 
 def measure(system: System, running: Servers, rows: int) -> None:

@@ -145,13 +145,13 @@ class CommandReader:
         return self._fetch(select_newest_first(self._searched).where(is_match).limit(limit))
 
     def correlated(self, correlation_ids: Collection[str], limit: int) -> list[HistoryRow]:
-        """Find recent commands whose outcome has one of these correlation ids, the newest first."""
+        """Find recent commands by the correlation id in their outcome, the newest first."""
         return self._fetch(_select_correlated(self._searched, correlation_ids).limit(limit))
 
     def correlated_near(
         self, command_id: UUID, correlation_ids: Collection[str], limit: int
     ) -> list[HistoryRow]:
-        """Find them around the time of a command, unless `correlated` has searched that period."""
+        """Find correlated commands around the time of one command, unless that is recent."""
         command = self.find(command_id)
         if command is None:
             return []

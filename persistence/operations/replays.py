@@ -142,9 +142,9 @@ type Replayed = ReplayedCommand | ReplayedMessage
 
 
 class Awaited(NamedTuple):
-    """What a replay still waits for. The messages include the publications.
+    """The numbers of pending commands and messages of a replay. Publications count as messages.
 
-    Of these, `publication_ids` names at most `MAX_EXAMINED_PUBLICATIONS`.
+    The length of `publication_ids` is at most `MAX_EXAMINED_PUBLICATIONS`.
     """
 
     command_count: int
@@ -397,7 +397,7 @@ def _is_at_any(places: Collection[OutboxPlace]) -> ColumnElement[bool]:
 
 
 def read_awaited(database: Database, operation_id: int) -> Awaited:
-    """Return what a replay has sent, and whose result is not counted yet."""
+    """Count the commands and messages of a replay that have no recorded result yet."""
     is_own = _replayed_command_columns.operation_id == operation_id
     counts = select(func.count().filter(~_is_message), func.count().filter(_is_message))
     ((command_count, message_count),) = database.read(counts.where(is_own))

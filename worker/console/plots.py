@@ -41,11 +41,14 @@ def build_plots(
     tasks = [_count_tasks(work) if work else None for work in works]
     if has_tasks or any(tasks):
         backlog["tasks"] = tasks
+    publications = [work.publication_count if work else None for work in works]
+    incoming = [work.incoming if work else None for work in works]
+    subscribed = [point.queued_events if point else None for point in points]
     # Many components have none of this work, so each line appears only when there is some.
     rare_lines: dict[str, PlotSeries] = {
-        "publications": [work.publication_count if work else None for work in works],
-        "incoming": [work.incoming if work else None for work in works],
-        "subscribed": [point.queued_events if point else None for point in points],
+        "publications": publications,
+        "incoming": incoming,
+        "subscribed": subscribed,
     }
     backlog |= {name: series for name, series in rare_lines.items() if any(series)}
     return [

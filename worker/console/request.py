@@ -331,7 +331,7 @@ class ConsoleRequest(Request):
 
     @property
     def action_report(self) -> str | None:
-        """What the action that has led to this page has done, if there was one."""
+        """The report of the user's last action, if the address names one."""
         report_id = self.query_params.get(REPORT_FIELD)
         return report_id and self.app_state.submissions.find_report(self.actor_name, report_id)
 

@@ -18,7 +18,7 @@ def new_form_id() -> str:
 
 
 class Submissions:
-    """The answers to the latest forms, and the sentences that report what each has changed."""
+    """The answers to the latest forms, and the reports of their actions."""
 
     def __init__(self) -> None:
         self._answers: dict[Hashable, Future[Response]] = {}
@@ -36,12 +36,12 @@ class Submissions:
             del self._answers[next(iter(self._answers))]
         try:
             return await shield(answer)  # The action goes on if its client disconnects.
-        except Exception:
+        except Exception:  # A form that has failed, for any reason, may be posted again.
             self._answers.pop(key, None)
             raise
 
     def keep_report(self, user_name: str, text: str) -> str:
-        """Store what an action has done, and return an id for the address of the next page.
+        """Store the report of an action, and return an id for the address of the next page.
 
         With the text itself in the address, anybody could make a link that shows a false report.
         """

@@ -31,7 +31,7 @@ _redactor_of_page = ContextVar("redactor_of_page", default=_STRICT_REDACTOR)
 
 
 class PageTemplate(Template):
-    """A template whose filters mask text for the user of its variable `request`."""
+    """A template that masks text according to the roles of the user in `request`."""
 
     def render(self, *args: Any, **kwargs: Any) -> str:
         variables = dict(*args, **kwargs)

@@ -135,7 +135,7 @@ def _failing_task_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
 
 
 def _waiting_publication_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
-    """Yield an entry for each exchange whose publications are held up now, since whenever."""
+    """Yield an entry for each exchange with late or blocked publications, however old."""
     for backlog in filter(is_held_up, work.publications):
         counted = format_count_with_noun(backlog.count, "publication")
         verb = "is" if backlog.count == 1 else "are"

@@ -237,7 +237,7 @@ class Historian:
         return [each for each in ids if each not in on_latest_page]
 
     def _ids_due_next(self, aggregate: AggregateReference) -> list[UUID]:
-        # Its wait list also has the commands whose inbox rows lack their subject.
+        # An old inbox row has no subject, so only the wait list finds its command.
         wait_list = replace(self._waiting, aggregates=[aggregate])
         return [row.id for row in wait_list.due_next(self._limit)]
 

@@ -1,4 +1,4 @@
-"""Finds out what a replay waits for, if its commands or messages get no result."""
+"""Finds the obstacles of a replay, such as a missing consumer or exchange."""
 
 from collections.abc import Sequence
 
@@ -22,7 +22,7 @@ _TEXT_BY_OBSTACLE: dict[str | None, str] = {
 
 
 def find_replay_obstacle(database: Database, component_name: str, operation_id: int) -> str | None:
-    """Return why what a replay has sent gets no result; None if no reason is known."""
+    """Return the reason why a replay makes no progress; None if no reason is known."""
     scope = (database, component_name)
     awaited = read_awaited(database, operation_id)
     if not (awaited.command_count or awaited.message_count):

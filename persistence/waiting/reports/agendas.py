@@ -169,7 +169,7 @@ class Agenda:
 
     @property
     def searched(self) -> list[Part]:
-        """The examined rows whose bodies a search reads. Of blocked tasks, these are the oldest."""
+        """The rows for a text search: the examined rows, but only the oldest blocked tasks."""
         if self._first_unsearched is None:
             return self.examined
         blocked = self._range(self._is_blocked, self._position < self._first_unsearched)

@@ -301,9 +301,9 @@ class WaitingCommands:
     def cancellable_among(
         self, command_ids: Sequence[UUID], dead_lease_ids: Collection[UUID]
     ) -> list[UUID]:
-        """Return those of the ids whose commands wait, but no running task with an ordering key.
+        """Return the ids of the commands that can be cancelled.
 
-        Such a task can be cancelled only if it has one of the dead leases.
+        A running task with an ordering key can be cancelled only if its lease is a dead one.
         """
         holds_key = is_running_task(self.database.now()) & retries.c.task_key.is_not(None)
         is_free = ~holds_key | retries.c.task_lease.in_(dead_lease_ids)

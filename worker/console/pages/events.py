@@ -79,7 +79,7 @@ def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer)
 
 
 def _subject_of_outcome(command: HistoryRow) -> Subject | None:
-    """Return the aggregate of a command whose outcome is no event, and so names none."""
+    """Return a command's aggregate if the outcome does not name it, as with a rejection."""
     return None if command.published_events else command.subject
 
 
