@@ -64,7 +64,7 @@ class DeadLetterResender:
     outgoing_ids: set[int] = field(default_factory=set)
 
     def send(self, letter_ids: Sequence[int]) -> list[Replayed]:
-        """Resend dead letters in one transaction, or singly on a conflict. Return what was sent."""
+        """Resend dead letters, singly after a conflict. Return the sent commands and messages."""
         try:
             return self._send_in_one_transaction(letter_ids)
         except ConcurrentWrite:

@@ -1,4 +1,4 @@
-"""What an action on waiting commands has changed, and why it has left the others alone."""
+"""The result of an action on waiting commands, with the reasons for skipped commands."""
 
 from collections import Counter
 from collections.abc import Collection, Sequence
