@@ -36,6 +36,8 @@ FURTHER_PAGES = (
     "/letters/chosen?group={cause}",
     "/letters?aggregate={entity}",
     "/letters?text=no-such-text",
+    "/letters?text=attempt",
+    "/command?id=no-such-text&correlated=1",
 )
 
 

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
+from heapq import merge
 from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -234,9 +235,10 @@ class SelectedDeadLetters:
     def rows(self, *columns: Any, descending: bool = False) -> Iterator[Any]:
         """Yield the id and the given small columns of each dead letter, ordered by id."""
         prefilters = [search.prefilter(self._dialect) for search in self._searches]
-        query = sa.select(_dead_letter_columns.id, *columns).where(
-            *self._sql_conditions, *prefilters
-        )
+        literal_matches = [search.is_literal_match(self._dialect) for search in self._searches]
+        is_match = sa.and_(sa.true(), *literal_matches)
+        query = sa.select(_dead_letter_columns.id, *columns, is_match.label("is_match"))
+        query = query.where(*self._sql_conditions, is_match | sa.and_(sa.true(), *prefilters))
         for page in paging.read_query_in_pages(
             self._database,
             query,
@@ -245,9 +247,10 @@ class SelectedDeadLetters:
             descending=descending,
         ):
             rows_by_id = {row.id: row for row in page}
-            ids: Iterator[int] = iter(rows_by_id)
+            ids: Iterator[int] = (row.id for row in page if not row.is_match)
             for search in self._searches:
                 ids = search.matching_ids(self._database, _dead_letter_columns.id, list(ids))
+            ids = merge(ids, (row.id for row in page if row.is_match), reverse=descending)
             if self._is_of_aggregate:
                 ids = self._ids_passing(self._is_of_aggregate, list(ids))
             yield from (rows_by_id[letter_id] for letter_id in ids)

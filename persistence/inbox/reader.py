@@ -1,6 +1,6 @@
 """Look up commands in the inbox: by id, among the latest, and by a text in their outcome."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -163,6 +163,19 @@ class CommandReader:
             return []
         period = self._latest.where(time <= ends[0].recorded_at).limit(MAX_SEARCHED_ROWS)
         return self._fetch(_select_correlated(period.subquery(), correlation_ids).limit(limit))
+
+    def all_correlated(self, correlation_ids: Collection[str]) -> Iterator[HistoryRow]:
+        """Yield all commands with one of these correlation ids, the newest first."""
+        time = inbox.c.recorded_at
+        older = self._latest
+        while starts := self._database.read_by_index(
+            older.with_only_columns(time).offset(MAX_SEARCHED_ROWS - 1).limit(1)
+        ):
+            start = starts[0].recorded_at
+            period = older.where(time >= start)
+            yield from self._fetch(_select_correlated(period.subquery(), correlation_ids))
+            older = self._latest.where(time < start)
+        yield from self._fetch(_select_correlated(older.subquery(), correlation_ids))
 
     def _fetch(self, query: Select[Any]) -> list[HistoryRow]:
         return [decode_history_row(row) for row in self._database.read_by_index(query)]

@@ -30,6 +30,7 @@ MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decod
 MAX_URL_DECODING_DEPTH = 3  # levels of URLs inside the parameters of URLs
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 MAX_DECOMPRESSED_BYTES = 4 * 2**20  # A few kilobytes could otherwise take minutes to search.
+MAX_PREFILTERED_WORDS = 20  # SQLite limits the length of a pattern.
 MAX_SHARE_OF_ACCENTED_LETTERS = 0.3  # in a text in Latin-1; half of all random bytes are no ASCII
 
 # Characters that readers do not tell apart, or that editors replace automatically.
@@ -47,6 +48,8 @@ _GZIP_EXTRA_FLAG = 4
 _GZIP_TEXT_FLAGS = (8, 16)  # a file name, and a comment
 _GZIP_OR_ZLIB = 32 + zlib.MAX_WBITS
 _ZLIB_PREFIXES = (b"\x78\x01", b"\x78\x5e", b"\x78\x9c", b"\x78\xda")
+_COMPRESSION_PREFIXES = (_GZIP_PREFIX, *_ZLIB_PREFIXES)
+_ESCAPE_MARKS = "\\&%"
 _XML_REFERENCE = re.compile(r"&(#\d{1,7}|#x[0-9a-fA-F]{1,6}|[A-Za-z]{2,8});")
 _URL_ESCAPE = re.compile("%[0-9a-fA-F]{2}")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0e-\x1a\x1c-\x1f]")  # but no white space or ESC
@@ -177,26 +180,26 @@ class ColumnTextSearch(NamedTuple):
     def prefilter(self, dialect: sa.Dialect) -> sa.ColumnElement[bool]:
         """Return a cheap SQL condition that is true for all matching rows, and for some others.
 
-        It spares PostgreSQL from sending rows of plain ASCII that cannot match. SQLite runs in
-        this process, so there is nothing to spare.
+        It rules out the rows of plain text that lack the words of the search text.
         """
-        if dialect.name != "postgresql":
-            return sa.true()
-        ascii_words = re.findall(
-            "[a-z0-9]+", normalize("NFC", _normalize_text_for_search(self.text))
-        )
+        folded = normalize("NFC", _normalize_text_for_search(self.text))
+        ascii_words = re.findall("[a-z0-9]+", folded)[:MAX_PREFILTERED_WORDS]
         like_pattern = "%".join(["", *ascii_words, ""])
-        conditions: list[sa.ColumnElement[bool]] = []
+        may_match = (
+            _may_match_on_postgresql if dialect.name == "postgresql" else _may_match_on_sqlite
+        )
+        return sa.or_(*(may_match(_as_bytes(each, dialect), like_pattern) for each in self.columns))
+
+    def is_literal_match(self, dialect: sa.Dialect) -> sa.ColumnElement[bool]:
+        """Return a cheap SQL condition that is true for most matching rows, and for no others."""
+        if not self.text.isascii():
+            return sa.false()
+        find = sa.func.pg_catalog.position if dialect.name == "postgresql" else sa.func.instr
+        conditions = []
         for column in self.columns:
-            data = column
-            if isinstance(column.type, sa.Text):
-                data = sa.func.convert_to(column, "UTF8")
-            # This format has a backslash for each backslash, NUL and byte that is not ASCII.
-            escaped = sa.func.encode(data, "escape", type_=sa.Text)
-            conditions.append(sa.func.strpos(escaped, "\\") > 0)
-            conditions.append(sa.func.strpos(escaped, "&") > 0)
-            conditions.append(sa.func.strpos(escaped, "%") > 0)
-            conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
+            data = _as_bytes(column, dialect)
+            # Compressed bytes can contain a short text by chance.
+            conditions.append((find(data, self.text.encode()) > 0) & ~_may_be_compressed(data))
         return sa.or_(*conditions)
 
     def matching_ids(
@@ -214,6 +217,32 @@ class ColumnTextSearch(NamedTuple):
             yield from (row_id for row_id in batch if row_id in matches)
 
 
+def _may_match_on_postgresql(data: sa.ColumnElement[Any], pattern: str) -> sa.ColumnElement[bool]:
+    # This format has a backslash for each backslash, NUL and byte that is not ASCII.
+    escaped = sa.func.encode(data, "escape", type_=sa.Text)
+    has_escape = [sa.func.strpos(escaped, mark) > 0 for mark in _ESCAPE_MARKS]
+    return sa.or_(*has_escape, sa.func.lower(sa.collate(escaped, "C")).like(pattern))
+
+
+def _may_match_on_sqlite(data: sa.ColumnElement[Any], pattern: str) -> sa.ColumnElement[bool]:
+    text = sa.cast(data, sa.Text)
+    has_nul_or_utf_8 = sa.func.length(text) != sa.func.length(data)
+    # Of Latin-1, only the sharp s is folded into ASCII letters. The last byte announces UTF-16.
+    marks = [*_ESCAPE_MARKS, "\N{LATIN SMALL LETTER SHARP S}", "\xff"]
+    has_mark = [sa.func.instr(data, mark.encode("latin-1")) > 0 for mark in marks]
+    return sa.or_(has_nul_or_utf_8, *has_mark, _may_be_compressed(data), text.like(pattern))
+
+
+def _may_be_compressed(data: sa.ColumnElement[Any]) -> sa.ColumnElement[bool]:
+    return sa.func.substr(data, 1, 2).in_(_COMPRESSION_PREFIXES)
+
+
+def _as_bytes(column: sa.ColumnElement[Any], dialect: sa.Dialect) -> sa.ColumnElement[Any]:
+    if dialect.name != "postgresql":
+        return sa.cast(column, sa.LargeBinary)
+    return sa.func.convert_to(column, "UTF8") if isinstance(column.type, sa.Text) else column
+
+
 def is_searchable(body: bytes, *, accepts_latin_1: bool) -> bool:
     """Tell whether a search sees all of a body: it is text, or unpacks to a few megabytes of it.
 
@@ -227,7 +256,7 @@ def is_searchable(body: bytes, *, accepts_latin_1: bool) -> bool:
 
 def _unpack_whole(body: bytes) -> Sequence[bytes] | None:
     """Return a body, or its content and the bytes behind that. None if the content is too long."""
-    if not body.startswith((_GZIP_PREFIX, *_ZLIB_PREFIXES)):
+    if not body.startswith(_COMPRESSION_PREFIXES):
         return [body]
     stream = zlib.decompressobj(_GZIP_OR_ZLIB)
     try:

@@ -10,16 +10,21 @@ from worker.composition import compose
 from worker.operations import command_status
 
 
-def show_command_status(id_or_text: str, aggregate_type: str | None, near: UUID | None) -> None:
+def show_command_status(
+    id_or_text: str, aggregate_type: str | None, near: UUID | None, correlated: bool
+) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
     component = compose(load_settings_and_logging())
     with (
         open_read_only_database(component.settings) as (database, _),
         invalid_input_as_usage_error(),
     ):
-        report = command_status.build_command_status_report(
-            component, database, id_or_text, aggregate_type, near
-        )
+        if correlated:
+            report = command_status.build_correlation_report(component, database, id_or_text)
+        else:
+            report = command_status.build_command_status_report(
+                component, database, id_or_text, aggregate_type, near
+            )
     if shown_items := report.audit_parameters:
         audit_message_content_access(**shown_items)
     if not printing.is_human_output():
@@ -28,8 +33,9 @@ def show_command_status(id_or_text: str, aggregate_type: str | None, near: UUID 
         _print_search_results(report)
     else:
         _print_command(report)
-        if not report.is_command_known:
+        if not report.is_command_known and not correlated:
             hint = command_status.explain_unknown_command_id(component.settings)
+            hint += " To search all stored commands for a correlation id, add --correlated."
             printing.console.print(f"\n{hint}", highlight=False)
 
 

@@ -3,12 +3,13 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 from uuid import UUID
 
 from domain.ids import AggregateId
 from persistence.aggregates.reference import AggregateReference
 from persistence.dead_letters.reader import DeadLetterReader
-from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.inbox.reader import MAX_SEARCHED_ROWS, CommandReader, HistoryRow
@@ -76,6 +77,20 @@ def search_correlated_commands(
         rows += inbox.correlated_near(near, spellings, limit)
     ended = {row.id: describe_recorded_command(component, row) for row in rows}
     return [*waiting, *ended.values()]
+
+
+def search_all_correlated(
+    component: Component, database: Database, correlation_id: str
+) -> SearchResult:
+    """Find the commands and dead letters of any age that have a correlation id. It reads all."""
+    scope = database, component.settings.component_name
+    limit = MAX_ITEMS_PER_REPORT_LIST
+    spellings = spellings_of(correlation_id)
+    waiting = WaitingCommands(*scope).all_correlated(spellings, limit)
+    ended = islice(CommandReader(*scope).all_correlated(spellings), limit)
+    commands = [describe_waiting_command(component, row) for row in waiting]
+    commands += [describe_recorded_command(component, row) for row in ended]
+    return commands, DeadLetterReader(*scope).newest_correlated(ALL_DEAD_LETTERS, spellings, limit)
 
 
 def search_correlated_letters(

@@ -20,6 +20,7 @@ from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import AggregateReport, build_aggregate_report
 from worker.operations.command_json import Json, running_json, status_json
 from worker.operations.command_search import (
+    search_all_correlated,
     search_commands,
     search_correlated_commands,
     search_correlated_letters,
@@ -186,6 +187,15 @@ def build_command_status_report(
         commands=[*report.commands, *further_commands],
         dead_letters=[*report.dead_letters, *further_letters],
     )
+
+
+def build_correlation_report(
+    component: Component, read_database: Database, correlation_id: str
+) -> CommandReport:
+    """Report the commands and dead letters of any age that have this correlation id."""
+    commands, letters = search_all_correlated(component, read_database, correlation_id)
+    summaries = [summarize_dead_letter(letter) for letter in letters]
+    return CommandReport(CommandView(id=correlation_id), commands=commands, dead_letters=summaries)
 
 
 def _search(

@@ -210,6 +210,19 @@ class WaitingCommands:
         row_ids = self._row_ids_mentioning(text, self._filtered(parts, now), is_match)
         return self._fetch_in_order(list(islice(row_ids, limit)))
 
+    def all_correlated(
+        self, correlation_ids: Collection[str], limit: int
+    ) -> list[WaitingCommandView]:
+        """Return the oldest commands with one of these correlation ids. It may read every row."""
+        stored_id = func.trim(retries.c.properties["correlation_id"].as_string())
+        is_own = paging.without_index(retries.c.component) == self.component_name
+        is_match = is_own & stored_id.in_(sorted(correlation_ids))
+        # As a column, the condition cannot make one query read more than a page.
+        query = select(retries.c.id, is_match.label("is_match"))
+        pages = paging.read_query_in_pages(self.database, query, paging.IDS_PER_PAGE, retries.c.id)
+        row_ids = (row.id for page in pages for row in page if row.is_match)
+        return self._fetch_in_order(list(islice(row_ids, limit)))
+
     def count(self) -> int:
         """Count the waiting commands. The number of planned ones may be an estimate."""
         return sum(each.commands for each in self.count_by_state())

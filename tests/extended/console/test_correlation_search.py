@@ -99,6 +99,22 @@ def test_the_own_link_of_an_old_command_searches_around_it(articles, client, mon
     assert ids_of(printed_json("command", "order 7", "--near", old[1])["commands"]) == set(old)
 
 
+def test_one_of_any_age_is_found_by_the_search_of_all(articles, client, monkeypatch):
+    monkeypatch.setattr(reader, "MAX_SEARCHED_ROWS", 2)
+    later = {"deliver-at": datetime.now(UTC) + timedelta(days=1)}
+    sent = [articles.send(ADD, {"sku": "late"}, correlation_id="a&b 7", headers=later)]
+    for sku in "abcde":
+        sent.append(articles.send(ADD, {"sku": sku}, correlation_id="a&b 7"))
+        articles.send(ADD, {"sku": sku * 2}, correlation_id="a&b 70")
+    page = client.get("/command", params={"id": "a&b 7"}, headers=HTML).text
+    assert sent[1] not in page
+    link = links_by_text(page)["Search all stored commands for this correlation id"]
+    for answer in (client.get(link).json(), printed_json("command", "a&b 7", "--correlated")):
+        assert [command["id"] for command in answer["commands"]] == [sent[0], *sent[:0:-1]]
+    nothing = client.get("/command?id=other&correlated=1", headers=HTML).text
+    assert "No stored command or dead letter has this correlation id." in nothing
+
+
 def test_a_dead_letter_without_a_command_is_found(articles, client):
     for correlation_id in (ONE.hex.upper(), f"{ONE.hex}0", "a\0b"):
         articles.send(ADD, {"command_id": "none"}, correlation_id=correlation_id)

@@ -5,6 +5,7 @@ import json
 import tracemalloc
 import zlib
 from datetime import UTC, datetime
+from random import Random
 from unicodedata import normalize
 
 import pytest
@@ -15,7 +16,12 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.search.text_search import MAX_DECOMPRESSED_BYTES, PersonalDataSearch, decompress
+from persistence.search.text_search import (
+    MAX_DECOMPRESSED_BYTES,
+    PersonalDataSearch,
+    TextSearch,
+    decompress,
+)
 from persistence.tables import dead_letters
 
 SAME_TEXTS = [
@@ -110,6 +116,25 @@ def test_a_text_is_found_in_a_body_that_is_not_json_in_utf_8(searched, written):
 @pytest.mark.parametrize(("searched", "written"), [("Muller", "Müller"), ("김민수", "김민숙")])
 def test_another_name_is_not_found(searched, written):
     assert not PersonalDataSearch(searched).is_in(*bodies_with(written))
+
+
+def test_the_database_selects_what_the_search_in_python_finds(database):
+    random = Random(1)
+    pieces = [*"sSaß\ufb03-1 \n\0\u0301", "ffi", "%73", "&#115;", r"\u0073", "x^"]
+    encodings = ["utf-8", "utf-8", "latin-1", "utf-16", "utf-16-be"]
+    body_by_id = {}
+    for _ in range(400):
+        text = "".join(random.choices(pieces, k=random.randrange(5)))
+        body = text.encode(random.choice(encodings), "ignore")
+        body = random.choice([bytes, bytes, bytes, gzip.compress, zlib.compress])(body)
+        body_by_id[store(database, body)] = body
+    reader = DeadLetterReader(database, "tests")
+    for text in ("ss", "S", "ffi", "a s", "x", "1", "ß", "%", "\0"):
+        expected = [id_ for id_, body in body_by_id.items() if TextSearch(text).is_in(body)]
+        found = reader.newest(DeadLetterSelection(text=text), len(body_by_id))
+        assert [letter.id for letter in found] == expected[::-1] != [], text
+        first = reader.oldest(DeadLetterSelection(text=text), 2)
+        assert [letter.id for letter in first] == expected[:2], text
 
 
 def test_every_query_applies_the_search(database):

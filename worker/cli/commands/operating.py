@@ -109,6 +109,11 @@ command = lazy_cli_command(
             metavar="COMMAND_ID",
             help="Search for the correlation id also around the time of this command.",
         ),
+        Option(
+            ["--correlated"],
+            is_flag=True,
+            help="Take ID only for a correlation id, and search all stored commands for it.",
+        ),
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],

@@ -24,7 +24,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
 
     A search, also for an aggregate's id, needs the role `bodies`. The field `aggregate_type` tells
     order 7 from invoice 7. The field `near` names a command around whose time a correlation id is
-    searched too.
+    searched too. With `correlated=1`, the id is only taken for a correlation id, of any age.
     """
     search_text = (request.field("id") or "").strip()
     if not search_text:
@@ -43,6 +43,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         text_fields={
             each.name: text_filter_names(each) for each in request.app_state.component.aggregates
         },
+        only_correlated=request.parse_field("correlated", click.BOOL),
         now=datetime.now(UTC),
         unknown_command_hint=command_status.explain_unknown_command_id(request.app_state.settings),
         max_searched=MAX_SEARCHED_ROWS,
@@ -62,13 +63,14 @@ def _read_waiting_body(request: ConsoleRequest, report: CommandReport) -> str:
 
 def _search_and_audit(request: ConsoleRequest, search_text: str) -> CommandReport:
     state = request.app_state
-    report = command_status.build_command_status_report(
-        state.component,
-        state.read_database,
-        search_text,
-        request.field("aggregate_type"),
-        request.parse_field("near", click.UUID),
-    )
+    scope = state.component, state.read_database
+    if request.parse_field("correlated", click.BOOL):
+        report = command_status.build_correlation_report(*scope, search_text)
+    else:
+        near = request.parse_field("near", click.UUID)
+        report = command_status.build_command_status_report(
+            *scope, search_text, request.field("aggregate_type"), near
+        )
     if shown_items := report.audit_parameters:
         request.audit_body_access(**shown_items)
     return report

@@ -56,9 +56,10 @@ def list_dead_letters(request: ConsoleRequest) -> Response:
     rows, has_more = request.read_one_page(read_letters, DEAD_LETTERS_PER_PAGE, cursor_field)
     request.audit_body_access(letters=[letter.id for letter in rows])
     letters = [request.redactor.redact_dead_letter(letter) for letter in rows]
+    is_only_page = not has_more and request.field(cursor_field) is None
     data = {
         "letters": request.sort_rows(letters, SORTABLE_COLUMNS),
-        "count": state.dead_letters.count(filters.selection),
+        "count": len(rows) if is_only_page else state.dead_letters.count(filters.selection),
         "more": has_more,
     }
     group_id = filters.texts["group"]
