@@ -204,7 +204,7 @@ class CommandView:
         for sentence in filter(None, [self._describe_attempts(), self.reason]):
             yield Note("", sentence)
         if self.last_error:
-            yield Note("last error", self.last_error, is_error=self.state != APPLIED)
+            yield self._error_note(self.last_error)
 
     def facts(self) -> Iterator[Note]:
         """Yield all that is known of it, for a view of this command alone."""
@@ -225,7 +225,7 @@ class CommandView:
             yield _command_note("blocked by", self.wait.blocked_by)
         yield from self._common_notes()
         if self.last_error:
-            yield Note("last error", self.last_error, is_error=self.state != APPLIED)
+            yield self._error_note(self.last_error)
         if self.wait and self.wait.is_task:
             yield Note("task", _describe_task(self.wait), is_error=self.wait.may_have_run)
         elif self.kind is EntryKind.TASK and self.state == APPLIED:
@@ -234,6 +234,11 @@ class CommandView:
             yield Note("outcome", describe_outcome(self.outcome))
         if self.outcome and self.outcome["correlation_id"]:
             yield _correlation_note(self.outcome["correlation_id"], self.id)
+
+    def _error_note(self, error: str) -> Note:
+        if self.state == APPLIED:
+            return Note("earlier error", error)
+        return Note("last error", error, is_error=True)
 
     def origin_notes(self) -> Iterator[Note]:
         """Yield where it comes from. A timeline shows a cause by nesting, if it has that."""

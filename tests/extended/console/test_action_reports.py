@@ -170,6 +170,19 @@ def test_a_running_task_that_holds_its_key_is_not_offered_for_cancelling(client,
 
 
 @on_sqlite
+def test_the_preview_of_a_cancel_shows_bodies_to_those_who_may_see_them(client, database):
+    thing = uuid4()
+    path = f"/waiting/chosen?id={store_deadline(database, thing)}"
+    assert re.search(f'class="sub excerpt">[^<]*{thing}', page(client, path))
+    user = ConsoleAccessToken("ann", frozenset({"read", "purge"}), "token-of-ann-0123456789")
+    with console(database, user) as restricted:
+        restricted.headers["authorization"] = f"Bearer {user.secret}"
+        shown = page(restricted, path)
+    assert "Cancel 1 command?" in shown
+    assert "excerpt" not in shown
+
+
+@on_sqlite
 def test_the_preview_of_many_commands_needs_their_number_typed(client, database):
     for _ in range(101):
         create_waiting_command(database)

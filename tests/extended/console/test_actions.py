@@ -189,7 +189,7 @@ def test_a_cause_tells_whom_it_hits_and_where_it_was_raised(client, database):
     page = client.get(f"/groups/{group['id']}", headers={"accept": "text/html"}).text
     (marked,) = re.findall("<mark>(.*?)</mark>", page, re.DOTALL)
     assert "in _sabotage\n    raise self.broken" in marked
-    for letter, other, which in ((first, second, "Previous"), (second, first, "Next")):
+    for letter, other, which in ((first, second, "Newer"), (second, first, "Older")):
         page = client.get(f"/letters/{letter}", headers={"accept": "text/html"}).text
         assert f'<a href="/letters/{other}">{which} with this cause</a>' in page
 

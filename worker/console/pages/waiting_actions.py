@@ -15,6 +15,7 @@ from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.filters import parse_aggregate_filter
 from worker.console.pages.waiting import describe_for_user
 from worker.console.request import BULK_SIZE_NEEDING_TYPED_CONFIRMATION, ConsoleRequest
+from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.unclear_ids import require_commands_of_one_kind
 from worker.operations.waiting import planned_commands_notice
@@ -94,7 +95,8 @@ def show_cancel_preview(request: ConsoleRequest) -> Response:
     listed_ids = plan.changed_ids[:BULK_SIZE_NEEDING_TYPED_CONFIRMATION]
     row_by_id = {row.id: row for row in state.waiting_commands.find_many(listed_ids)}
     rows = [row_by_id[each] for each in listed_ids if each in row_by_id]
-    request.audit_body_access(commands=[str(row.id) for row in rows if row.error])
+    request.audit_body_access(commands=[str(row.id) for row in rows])
+    with_body = rows if request.has_role(ROLE_VIEW_MESSAGE_BODIES) else []
     warnings = describe_obstacles(plan.obstacles)
     if selection.planned_count:
         warnings.append(planned_commands_notice(selection.planned_count))
@@ -104,6 +106,9 @@ def show_cancel_preview(request: ConsoleRequest) -> Response:
         "cancel_preview.html",
         {"count": len(plan.changed_ids), "ids": listed_ids, **_obstacles_as_json(plan)},
         commands=[describe_for_user(request, row) for row in rows],
+        body_by_id={
+            row.id: row.command.body.decode(errors="backslashreplace") for row in with_body
+        },
         warnings=warnings,
         selected_count=len(selection.ids),
         list_fields=_list_fields(request),
