@@ -30,7 +30,8 @@ MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decod
 MAX_URL_DECODING_DEPTH = 3  # levels of URLs inside the parameters of URLs
 MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
 MAX_DECOMPRESSED_BYTES = 4 * 2**20  # A few kilobytes could otherwise take minutes to search.
-MAX_PREFILTERED_WORDS = 20  # SQLite limits the length of a pattern.
+MAX_PREFILTERED_CHARACTERS = 200  # SQLite limits the length of a pattern.
+MAX_PREFILTERED_BYTES = 20_000  # Python searches a larger value faster than SQLite does.
 MAX_SHARE_OF_ACCENTED_LETTERS = 0.3  # in a text in Latin-1; half of all random bytes are no ASCII
 
 # Characters that readers do not tell apart, or that editors replace automatically.
@@ -183,7 +184,7 @@ class ColumnTextSearch(NamedTuple):
         It rules out the rows of plain text that lack the words of the search text.
         """
         folded = normalize("NFC", _normalize_text_for_search(self.text))
-        ascii_words = re.findall("[a-z0-9]+", folded)[:MAX_PREFILTERED_WORDS]
+        ascii_words = re.findall("[a-z0-9]+", folded[:MAX_PREFILTERED_CHARACTERS])
         like_pattern = "%".join(["", *ascii_words, ""])
         may_match = (
             _may_match_on_postgresql if dialect.name == "postgresql" else _may_match_on_sqlite
@@ -230,7 +231,10 @@ def _may_match_on_sqlite(data: sa.ColumnElement[Any], pattern: str) -> sa.Column
     # Of Latin-1, only the sharp s is folded into ASCII letters. The last byte announces UTF-16.
     marks = [*_ESCAPE_MARKS, "\N{LATIN SMALL LETTER SHARP S}", "\xff"]
     has_mark = [sa.func.instr(data, mark.encode("latin-1")) > 0 for mark in marks]
-    return sa.or_(has_nul_or_utf_8, *has_mark, _may_be_compressed(data), text.like(pattern))
+    is_large = sa.func.length(data) > MAX_PREFILTERED_BYTES
+    return sa.or_(
+        is_large, has_nul_or_utf_8, *has_mark, _may_be_compressed(data), text.like(pattern)
+    )
 
 
 def _may_be_compressed(data: sa.ColumnElement[Any]) -> sa.ColumnElement[bool]:

@@ -2,18 +2,23 @@
 
 from uuid import UUID
 
+import click
+
 from persistence.config.masking import mask_secrets
 from worker.cli import aggregate_report, printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.composition import compose
 from worker.operations import command_status
+from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
 
 def show_command_status(
     id_or_text: str, aggregate_type: str | None, near: UUID | None, correlated: bool
 ) -> None:
     """Print the status of the command with this id, or else list the commands that match it."""
+    if correlated and (aggregate_type or near):
+        raise click.UsageError("Give --correlated without --aggregate-type and --near.")
     component = compose(load_settings_and_logging())
     with (
         open_read_only_database(component.settings) as (database, _),
@@ -27,6 +32,10 @@ def show_command_status(
             )
     if shown_items := report.audit_parameters:
         audit_message_content_access(**shown_items)
+    if correlated and len(report.commands) >= MAX_ITEMS_PER_REPORT_LIST:
+        click.echo(
+            f"Only the newest {MAX_ITEMS_PER_REPORT_LIST} that have ended are listed.", err=True
+        )
     if not printing.is_human_output():
         printing.print_item_as_fields_or_json(report.to_json(), {})
     elif report.has_search_results:

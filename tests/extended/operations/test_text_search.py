@@ -135,6 +135,7 @@ def test_the_database_selects_what_the_search_in_python_finds(database):
         assert [letter.id for letter in found] == expected[::-1] != [], text
         first = reader.oldest(DeadLetterSelection(text=text), 2)
         assert [letter.id for letter in first] == expected[:2], text
+    assert reader.count(DeadLetterSelection(text="a" * 60_000)) == 0
 
 
 def test_every_query_applies_the_search(database):

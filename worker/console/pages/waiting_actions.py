@@ -9,7 +9,7 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
 from persistence.waiting.reports.states import WaitState
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.filters import parse_aggregate_filter
@@ -106,13 +106,15 @@ def show_cancel_preview(request: ConsoleRequest) -> Response:
         "cancel_preview.html",
         {"count": len(plan.changed_ids), "ids": listed_ids, **_obstacles_as_json(plan)},
         commands=[describe_for_user(request, row) for row in rows],
-        body_by_id={
-            row.id: row.command.body.decode(errors="backslashreplace") for row in with_body
-        },
+        body_by_id={row.id: _listed_body(row) for row in with_body},
         warnings=warnings,
         selected_count=len(selection.ids),
         list_fields=_list_fields(request),
     )
+
+
+def _listed_body(row: WaitingCommandView) -> str:
+    return row.command.body.decode(errors="backslashreplace") or "Its body is too large to list."
 
 
 def cancel_commands(request: ConsoleRequest) -> Response:
