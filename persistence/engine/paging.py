@@ -25,14 +25,14 @@ def read_query_in_pages(
     order = [column.desc() if descending else column for column in key_columns]
     page_query = query.order_by(*order).limit(page_size)
     key = sa.tuple_(*key_columns)
-    rows = database.read(page_query)
+    rows = database.read_by_index(page_query)
     while rows:
         yield rows
         last_key = sa.tuple_(
             *(sa.literal(getattr(rows[-1], column.name), column.type) for column in key_columns)
         )
         is_on_later_page = key < last_key if descending else key > last_key
-        rows = database.read(page_query.where(is_on_later_page))
+        rows = database.read_by_index(page_query.where(is_on_later_page))
 
 
 def batch_ids_by_body_size[RowId](
