@@ -22,6 +22,7 @@ from persistence.columns.scalars import exact_text_type
 from persistence.engine.errors import MappingError
 
 VERSION_CHECK_NAME = "version_is_positive"
+DERIVED_COLUMN = "is_derived"  # a key in the `info` of a column that no table declares
 
 
 def plural(word: str) -> str:
@@ -55,7 +56,9 @@ def add_missing_columns(target: sa.Table, dto: type[Any], mapped_names: Collecti
             continue
         kind = parse_annotation(resolve_field_annotation(dto, dto_field.name))
         try:
-            target.append_column(_column_for_field(dto_field.name, kind))
+            column = _column_for_field(dto_field.name, kind)
+            column.info[DERIVED_COLUMN] = True
+            target.append_column(column)
         except TypeError as error:
             place = f"{qualified_class_name(dto)}.{dto_field.name}"
             reason = str(error).removesuffix(".")  # The command line adds a period.

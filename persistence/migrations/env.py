@@ -28,8 +28,10 @@ from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.comparing import alembic_comparison_options, ignore_changed_server_defaults
 from persistence.schema.default_grants import revoke_defaults_before_commits, write_revocation
 from persistence.schema.history import histories, import_all_table_modules
+from persistence.schema.memory import remember_applied
 from persistence.schema.rendering import flatten_alembic_operations
 from persistence.schema.table_check import check_parts_are_migrated, check_tables_and_columns_exist
+from persistence.schema.table_rebuilds import RebuildKeeper
 
 
 def name_and_check_draft_migrations(
@@ -67,6 +69,12 @@ def refuse_column_type_changes(draft: MigrationScript) -> None:
                 )
 
 
+def remember_step(ctx: MigrationContext, **_step: object) -> None:
+    """Store what the database has had, as `migrate` does. Alembic passes `ctx` by its name."""
+    if not ctx.as_sql:
+        remember_applied(history, connection)
+
+
 if aggregates := context.config.get_alembic_option("aggregates"):  # from pyproject.toml
     os.environ.setdefault("AGGREGATES", aggregates)
 # On SQLite, Alembic cannot compare this index of ours, and would say so each time.
@@ -86,17 +94,19 @@ try:
         revoke_defaults_before_commits(connection)
         if database.schema and context.is_offline_mode():
             print(f'SET search_path = "{database.schema}";\n', file=script)
+        keeper = RebuildKeeper(connection, is_new=not history.applied_heads(connection))
+        connection.commit()
         context.configure(
             connection=connection,
             version_table=history.version_table,
             **alembic_comparison_options(),
             process_revision_directives=name_and_check_draft_migrations,
             output_buffer=script,
-            on_version_apply=write_revocation,
+            on_version_apply=(keeper.restore, write_revocation, remember_step),
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions
             transaction_per_migration=True,
         )
-        with context.begin_transaction():
+        with keeper.watching(), context.begin_transaction():
             context.run_migrations()
 except (InvalidVariable, ErrorWithRemedy) as error:
     raise CommandError(str(error)) from error

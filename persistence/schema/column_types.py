@@ -16,7 +16,7 @@ from persistence.columns.custom_types import chooses_type_by_dialect, type_in_da
 from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.columns.durations import is_duration
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
-from persistence.schema.ddl import normalize
+from persistence.schema.sqlite_sql import normalize
 
 ColumnType = TypeEngine[Any]
 
@@ -159,9 +159,14 @@ def _types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
     postgresql = MigrationContext.configure(dialect_name="postgresql").impl
     if not postgresql.compare_type(sa.Column("old", declared), sa.Column("new", wanted)):
         return False
-    # With `DATABASE_SCHEMA`, a migration qualifies an extension's type, as in `public.citext`.
-    old, new = (normalize(each.compile(postgresql.dialect)) for each in (declared, wanted))
+    old, new = (_bare_name(each.compile(postgresql.dialect)) for each in (declared, wanted))
     return old != new
+
+
+def _bare_name(type_sql: str) -> str:
+    """Leave out a collation, which converts no value, and a schema, as in `public.citext`."""
+    qualified, _, _ = type_sql.partition(" COLLATE ")
+    return normalize(qualified.rpartition(".")[2])
 
 
 def require_python_type(column_type: ColumnType, value: object) -> None:

@@ -1,9 +1,8 @@
 """The comparison of the program's tables with those that its migrations make."""
 
 import warnings
-from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from itertools import groupby
 from typing import Any
@@ -26,7 +25,6 @@ from persistence.schema.column_types import (
     column_types_differ,
     exact_number_format_of_type,
 )
-from persistence.schema.ddl import normalize
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.other_schemas import other_schemas
@@ -49,13 +47,11 @@ class SchemaComparison:
         unused_tables: The column names of each table that the program no longer has. No operation
             drops it, so the table of an aggregate stays if only its entry is deleted.
         parts: How the parts of value objects differ from the migrations' record.
-        changed_on_sqlite: The indexes whose `sqlite_where` differs, which Alembic overlooks.
     """
 
     operations: ops.UpgradeOps
     unused_tables: dict[str, set[str]]
     parts: PartsComparison
-    changed_on_sqlite: tuple[sa.Index, ...] = ()
 
 
 def compare_with_migrations(database: Database) -> SchemaComparison:
@@ -72,8 +68,7 @@ def compare_with_migrations(database: Database) -> SchemaComparison:
         with migrated_scratch_database() as scratch:
             comparison = _compare_tables_with_database(scratch)
             _add_expression_index_operations(comparison.operations, scratch)
-            changed = _find_changed_conditions(scratch, comparison.operations)
-            return replace(comparison, changed_on_sqlite=tuple(changed))
+            return comparison
     except UnsuitableDatabase as error:
         if not database.is_postgresql:
             raise
@@ -159,28 +154,6 @@ def _add_expression_index_operations(operations: ops.UpgradeOps, scratch: sa.Con
             has_expression = any(not isinstance(part, sa.Column) for part in index.expressions)
             if has_expression and index.name not in known:
                 operations.ops.append(ops.CreateIndexOp.from_index(index))
-
-
-def _find_changed_conditions(
-    scratch: sa.Connection, operations: ops.UpgradeOps
-) -> Iterator[sa.Index]:
-    """Yield the indexes that have another condition on SQLite, unless they are replaced."""
-    query = sa.text("SELECT name, sql FROM sqlite_master WHERE type = 'index'")
-    migrated = {row.name: row.sql for row in scratch.execute(query)}
-    for operation in flatten_alembic_operations(operations):
-        migrated.pop(getattr(operation, "index_name", None), None)
-    for table in histories()[-1].tables:
-        for index in sorted(table.indexes, key=lambda index: str(index.name)):
-            if index.name not in migrated:
-                continue
-            declared = str(sa.schema.CreateIndex(index).compile(scratch))
-            if _condition_of(declared) != _condition_of(migrated[index.name]):
-                yield index
-
-
-def _condition_of(create_index: str) -> str:
-    _, _, condition = normalize(create_index).partition(" where ")
-    return condition
 
 
 def alembic_comparison_options() -> dict[str, Any]:

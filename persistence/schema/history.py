@@ -219,6 +219,12 @@ def upgrade_source(migration: Script) -> str:
     return source
 
 
+def project_migration_sources() -> list[str]:
+    """Return the source code of each migration that the component does not ship."""
+    own = (each for each in all_migrations() if not is_builtin_migration(each.revision))
+    return [Path(each.path).read_text() for each in own]
+
+
 def has_own_inbox(connection: sa.Connection) -> bool:
     """Tell whether the component's first migration has been applied."""
     return _FIRST_INBOX_COLUMNS.isdisjoint(missing_tables_and_columns(connection, [inbox]))

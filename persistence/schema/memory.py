@@ -2,6 +2,7 @@
 
 A revision that the program does not know counts as the heir of its migrations with lower numbers.
 That is right for a newer release, but not after migrations were squashed or deleted.
+And Alembic takes all ancestors of a revision as applied, also one that a merge has put there later.
 """
 
 import logging
@@ -14,6 +15,7 @@ from alembic.script import Script
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
+from persistence.engine.own_schema import qualify
 from persistence.schema.history import (
     MigrationHistory,
     MigrationState,
@@ -25,7 +27,11 @@ from persistence.schema.table_check import created_tables_and_columns, missing_m
 from persistence.tables import remembered_migrations
 
 SQUASH_PAGE = "docs/how-to/change-a-class.md#squash-migrations"
-
+_SQUASH_ADVICE = (
+    "If you have squashed migrations, give the squashed one the id of the last one that it"
+    " replaces, and the later ones higher numbers. If a file was deleted, or is on another"
+    " branch, bring it back."
+)
 
 # Comments, and the function `downgrade`.
 _IGNORED_PATTERN = re.compile(r"^\s*#.*$|^def downgrade\(.*(?:\n(?!\S).*)*", re.MULTILINE)
@@ -48,12 +54,13 @@ _log = logging.getLogger(__name__)
 
 
 def remember_applied(history: MigrationHistory, connection: sa.Connection) -> None:
-    """Store the project's migrations that the version table proves to be applied, and commit."""
+    """Store the project's migrations that the version table proves to be applied."""
     if not history.project_revisions or not has_table(connection, remembered_migrations):
         return
     heads = history.applied_heads(connection)
     applied = (heads | history.ancestors_of(heads)) & history.project_revisions
-    new = sorted(applied - _read_stored(history, connection))
+    stored = _read_stored(history, connection)
+    new = sorted(applied - stored - _find_inserted(history, stored, applied))
     if not new:
         return
     if not (_has_privilege(connection, "SELECT") and _has_privilege(connection, "INSERT")):
@@ -65,7 +72,15 @@ def remember_applied(history: MigrationHistory, connection: sa.Connection) -> No
         return
     rows = [{"version_table": history.version_table, "revision": name} for name in new]
     connection.execute(remembered_migrations.insert(), rows)
-    connection.commit()
+
+
+def _find_inserted(history: MigrationHistory, stored: set[str], applied: set[str]) -> set[str]:
+    """Return the migrations that were put between two which the database had had already.
+
+    Those before the first one that it has had are no such case: a squash has built that database.
+    """
+    gaps = (history.ancestors_of(stored & applied) & history.project_revisions) - stored
+    return {name for name in gaps if not stored.isdisjoint(history.ancestors_of({name}))}
 
 
 def _read_stored(history: MigrationHistory, connection: sa.Connection) -> set[str]:
@@ -92,18 +107,21 @@ def _read_certain(history: MigrationHistory, connection: sa.Connection) -> set[s
 
 def require_nothing_skipped(state: MigrationState) -> None:
     """Raise `UnsuitableDatabase` if a migration counts as applied against the evidence."""
+    stored = _read_stored(state.history, state.connection)
+    if inserted := _find_inserted(state.history, stored, state.applied):
+        raise _inserted_error(state, inserted, stored)
     if not state.is_newer:
         return
     certain = _read_certain(state.history, state.connection)
     assumed = (state.applied & state.history.project_revisions) - certain
     if state.unknown.isdisjoint(certain):
-        _require_columns_of_assumed(state, assumed)
+        _require_evidence_in_tables(state, assumed)
     elif assumed:
         raise _skipped_error(state, f"It has not had {', '.join(sorted(assumed))}")
 
 
-def _require_columns_of_assumed(state: MigrationState, assumed: set[str]) -> None:
-    """Judge by its tables a database that has not got its newest migration from `migrate`."""
+def _require_evidence_in_tables(state: MigrationState, assumed: set[str]) -> None:
+    """Judge by its tables a database that does not remember its newest migration."""
     if not state.history.project_package:
         state.require_tables()  # Other programs use this version table too.
     creators = created_tables_and_columns(state.history.oldest_first)
@@ -111,14 +129,50 @@ def _require_columns_of_assumed(state: MigrationState, assumed: set[str]) -> Non
         if name in creators and (revision := creators[name].revision) in assumed:
             evidence = f"Unless a newer release has dropped {name}, it has not had {revision}"
             raise _skipped_error(state, evidence)
+    proven = {creators[name].revision for name in _names_in(state) if name in creators}
+    doubtful = assumed - proven - state.history.ancestors_of(proven)
+    if doubtful:
+        evidence = f"Nothing shows that it has had {', '.join(sorted(doubtful))}"
+        raise _skipped_error(state, evidence, _advise_on_remembering(state, doubtful))
 
 
-def _skipped_error(state: MigrationState, evidence: str) -> UnsuitableDatabase:
+def _names_in(state: MigrationState) -> set[str]:
+    """Return the tables and columns of the program that a newer database has."""
+    tables = [table for table in state.history.tables if table.name not in state.absent]
+    columns = {f"{table.name}.{column.name}" for table in tables for column in table.columns}
+    return {table.name for table in tables} | columns.difference(state.absent)
+
+
+def _inserted_error(
+    state: MigrationState, inserted: set[str], stored: set[str]
+) -> UnsuitableDatabase:
+    history = state.history
+    later = min(name for name in stored & history.names if inserted & history.ancestors_of({name}))
+    return UnsuitableDatabase(
+        f"The database has had {later}, but not {', '.join(sorted(inserted))}, which now comes"
+        " before it, and would be skipped.",
+        f"Move it to the end: give {later} its earlier `down_revision` again. Give the skipped"
+        f" migration the number {history.next_name('')} in its `revision` and in the name of its"
+        " file, and let it follow the newest one. " + _advise_on_remembering(state, inserted),
+    )
+
+
+def _advise_on_remembering(state: MigrationState, revisions: set[str]) -> str:
+    table = qualify(remembered_migrations.name, state.connection.dialect)
+    rows = ", ".join(f"('{state.history.version_table}', '{name}')" for name in sorted(revisions))
+    insertion = f"INSERT INTO {table} VALUES {rows}"  # noqa: S608 - it is only printed
+    return (
+        f"If you know that the database has had it, as by an SQL script, run `{insertion}`, and let"
+        " this user read that table."
+    )
+
+
+def _skipped_error(
+    state: MigrationState, evidence: str, *further_advice: str
+) -> UnsuitableDatabase:
     return UnsuitableDatabase(
         f"{_describe_position(state)} {evidence}, which would be skipped.",
-        "If you have squashed migrations, give the squashed one the id of the last one that it"
-        " replaces, and the later ones higher numbers. If a file was deleted, or is on another"
-        f" branch, bring it back. See {SQUASH_PAGE}.",
+        " ".join([_SQUASH_ADVICE, *further_advice, f"See {SQUASH_PAGE}."]),
     )
 
 

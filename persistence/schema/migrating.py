@@ -54,6 +54,7 @@ from persistence.schema.sample_table import (
     needs_sample_table,
 )
 from persistence.schema.table_check import check_tables_and_columns_exist
+from persistence.schema.table_rebuilds import RebuildKeeper
 
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
 MIGRATION_LOCK_WAIT_SECONDS = 2.0
@@ -77,7 +78,8 @@ _SELECT_BLOCKING_SESSIONS = text("""
 
 # Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
 _RISKY_MIGRATION_STEP_PATTERN = re.compile(
-    r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
+    r"\b(drop_\w+|alter_column|rename_table|execute(?!\(\W*CREATE ))\(|: choose it\."
+    r"|\bget_bind\((?!\),\s*checkfirst=True)"
     r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
 )
 
@@ -169,9 +171,11 @@ def apply_migrations(database: Database, report_wait: WaitReporter = _wait_silen
             import_all_table_modules()  # A migration may need the project's classes.
             for state in states:
                 remember_applied(state.history, connection)
+                connection.commit()
                 for migration in state.missing:
                     apply_migration(state, migration)
                     remember_applied(state.history, connection)
+                    connection.commit()
             if not any(state.is_newer for state in states):
                 create_sample_table_if_listed(connection)
             if database.is_postgresql and not states[0].is_newer:  # Else the later release decides.
@@ -296,10 +300,15 @@ def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
     if migration.revision == SAMPLE_REVISION and not needs_sample_table():
         step.migration_fn = _skip_migration
     # Alembic's `command.upgrade` does the same, but fails on the revisions of a later release.
-    with EnvironmentContext(Config(), script, fn=lambda *_: [step]) as environment:
+    keeper = RebuildKeeper(connection, is_new=not state.current)
+    with (
+        EnvironmentContext(Config(), script, fn=lambda *_: [step]) as environment,
+        keeper.watching(),
+    ):
         environment.configure(
             connection=connection,
             version_table=state.history.version_table,
+            on_version_apply=keeper.restore,
             transactional_ddl=True,  # also on SQLite, whose transactions our engine begins itself
         )
         with environment.begin_transaction():

@@ -1,7 +1,7 @@
 """Functions that render column types and Alembic operations as source for a migration file."""
 
-import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from functools import partial
 from textwrap import wrap
 from typing import Any, Literal
 
@@ -26,17 +26,18 @@ from persistence.schema.column_types import (
     exact_number_format_of_type,
 )
 from persistence.schema.defaults import ConstantDefault
+from persistence.schema.sqlite_sql import escape_colons
 
 AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
 
 _COMMENT_WIDTH = 92
-_PARAMETER_COLON_PATTERN = re.compile(r"(?<![:\w\\]):(?=\w)")
 _POSTGRESQL_TYPES_WITH_INNER_TYPE = (postgresql.ARRAY, postgresql.HSTORE, postgresql.JSON)
 
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 MIGRATION_FILE_IMPORTS = """\
 from sqlalchemy.dialects import postgresql, sqlite
-from persistence import Duration, ExactDecimal, steps"""
+from persistence import Duration, ExactDecimal
+from persistence import steps"""
 
 
 class _PortableDialect(DefaultDialect):
@@ -139,14 +140,41 @@ def render_alembic_operations(operations: AlembicOperations) -> list[str]:
     for operation in flatten_alembic_operations(operations):
         if isinstance(operation, ops.CreateIndexOp):
             _keep_spelling_of_sqlite(operation)
+    enum_types: list[str] = []
     code = render_python_code(
         operations,
         render_as_batch=is_batch,
-        render_item=_render_item_with_text_of_type,
+        render_item=partial(_render_item_and_note_enum_type, enum_types),
         migration_context=MigrationContext.configure(dialect=_PortableDialect()),
     )
     lines = (line.removeprefix("    ") for line in code.splitlines())
-    return [line for line in lines if not line.startswith("# ###")]
+    creations = [
+        f"{each}.create(op.get_bind(), checkfirst=True)" for each in dict.fromkeys(enum_types)
+    ]
+    return creations + [line for line in lines if not line.startswith("# ###")]
+
+
+def _render_item_and_note_enum_type(
+    enum_types: list[str], kind: str, item: object, context: AutogenContext
+) -> str | Literal[False]:
+    """Render an enum so that its table does not create the type, which another may have done."""
+    if not (isinstance(item, sa.Enum) and item.native_enum and item.name) or item._variant_mapping:
+        return _render_item_with_text_of_type(kind, item, context)
+    schema = f", schema={item.schema!r}" if item.schema else ""
+    arguments = f"{', '.join(map(repr, item.enums))}, name={str(item.name)!r}{schema}"
+    enum_types.append(f"postgresql.ENUM({arguments})")
+    check = ", create_constraint=True" if item.create_constraint else ""
+    on_postgresql = f"postgresql.ENUM({arguments}, create_type=False)"
+    return f'sa.Enum({arguments}{check}).with_variant({on_postgresql}, "postgresql")'
+
+
+def create_table_operations(tables: Sequence[sa.Table]) -> ops.UpgradeOps:
+    """Return the operations that create these tables with their indexes."""
+    steps: list[ops.MigrateOperation] = []
+    for table in tables:
+        indexes = sorted(table.indexes, key=lambda index: str(index.name))
+        steps += [ops.CreateTableOp.from_table(table), *map(ops.CreateIndexOp.from_index, indexes)]
+    return ops.UpgradeOps(steps)
 
 
 def _keep_spelling_of_sqlite(operation: ops.CreateIndexOp) -> None:
@@ -163,11 +191,6 @@ def compile_condition(condition: sa.ClauseElement, dialect_name: str) -> str:
     ).dialect
     options = {"include_table": False, "literal_binds": True}
     return escape_colons(str(condition.compile(dialect=dialect, compile_kwargs=options)))
-
-
-def escape_colons(sql: str) -> str:
-    """Keep `sa.text` from taking a word after a colon for a parameter."""
-    return _PARAMETER_COLON_PATTERN.sub(r"\\:", sql)
 
 
 def format_comment_lines(text: str, *code: str) -> list[str]:

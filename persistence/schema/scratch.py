@@ -9,6 +9,8 @@ into the type object that the migration wrote.
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
+from threading import RLock
 from typing import Any
 
 import sqlalchemy as sa
@@ -18,7 +20,9 @@ from persistence.engine.own_schema import schema_of
 from persistence.schema.column_types import ColumnType
 from persistence.schema.history import MigrationState, histories
 from persistence.schema.migrating import apply_migration
-from persistence.schema.offline import alembic_lock
+
+_alembic_lock = RLock()  # Alembic's `op` is a global.
+_is_migrating = ContextVar("is_migrating", default=False)
 
 
 class _TypeRecordingCompiler(SQLiteTypeCompiler):
@@ -49,12 +53,33 @@ def migrated_scratch_database() -> Iterator[sa.Connection]:
     dialect: Any = engine.dialect
     dialect.ischema_names = dict(dialect.ischema_names)
     dialect.type_compiler_instance = _TypeRecordingCompiler(dialect)
-    with alembic_lock, engine.connect() as connection:
+    with _alembic_lock, engine.connect() as connection:
+        apply_all_migrations(connection)
+        yield connection
+
+
+def apply_all_migrations(scratch: sa.Connection) -> None:
+    """Apply all migrations to an empty database that is thrown away afterwards."""
+    with _is_migrating.set(True):
         for history in histories():
-            state = MigrationState(history, connection)
+            state = MigrationState(history, scratch)
             for migration in state.missing:
                 apply_migration(state, migration)
-        yield connection
+
+
+@contextmanager
+def refusing_connections_of_migrations() -> Iterator[None]:
+    """Keep a migration that has an engine of its own from changing a real database again."""
+
+    def refuse(*_connection: object) -> None:
+        if _is_migrating.get():
+            raise RuntimeError("it opens a connection of its own, instead of `op.get_bind()`")
+
+    sa.event.listen(sa.Pool, "checkout", refuse)
+    try:
+        yield
+    finally:
+        sa.event.remove(sa.Pool, "checkout", refuse)
 
 
 def read_column_types(connection: sa.Connection, table: str) -> dict[str, ColumnType]:

@@ -1,31 +1,29 @@
-"""Names the constraints, indexes and enum types in which the migrations differ from the tables.
+"""Names the differences for which `new migration` writes no step, and the lines that remove them.
 
-Alembic overlooks checks, primary keys, conditions and the labels of enums. So this compares the SQL
-of the migrations with that of `create_all`. Two spellings may mean the same, and a constraint may
-be made by hand. So the result is advice for a person, and no step is written from it.
+Two spellings may mean the same, and a constraint may be made by hand. So this is advice for a
+person.
 """
 
-from collections.abc import Iterator
-from dataclasses import dataclass, field
-from functools import partial
-from pathlib import Path
+from dataclasses import dataclass, field, replace
+from typing import Any
 
 import sqlalchemy as sa
 from alembic.operations import ops
-from alembic.script import Script
 from sqlalchemy.schema import conv
 
-from persistence.columns import metadata
-from persistence.schema.ddl import Definition, Definitions, Kind, normalize, unquote
-from persistence.schema.history import all_migrations, is_builtin_migration
-from persistence.schema.offline import OfflineScript, record_creation, record_sql
-from persistence.schema.other_schemas import other_schemas
-from persistence.schema.rendering import compile_condition, escape_colons, render_alembic_operations
-from persistence.schema.sample_table import SAMPLE_REVISION, needs_sample_table
+from persistence.schema.definitions import Definition, Kind
+from persistence.schema.differences import Comparison, Difference
+from persistence.schema.enum_types import EnumChanges
+from persistence.schema.rendering import (
+    compile_condition,
+    render_alembic_operations,
+    render_column_type,
+)
+from persistence.schema.sqlite_sql import escape_colons
 from persistence.table_derivation import VERSION_CHECK_NAME
-from persistence.tables import WORKER_TABLES
 
-_POSTGRESQL = sa.URL.create("postgresql+psycopg").get_dialect()(paramstyle="named")  # type: ignore[call-arg]  # Each dialect takes it.
+_SQLITE: Any = sa.create_engine("sqlite://", paramstyle="named").dialect
+_POSTGRESQL: Any = sa.create_engine("postgresql+psycopg://", paramstyle="named").dialect
 _IF_POSTGRESQL = 'if op.get_context().dialect.name == "postgresql":'
 _CHOICE_ADVICE = "A column with the type `Choice` needs no migration for its members."
 
@@ -45,234 +43,207 @@ class Unwritten:
     needs_migration: bool = False
 
 
-class MigratedDefinitions:
-    """The constraints, indexes and enum types that the project's migrations make on PostgreSQL.
-
-    Attributes:
-        made: What their SQL defines.
-    """
-
-    def __init__(self) -> None:
-        self.made = Definitions(other_schemas())
-        self._partly_read: dict[str, str] = {}  # the source of such migrations, by their names
-        self._repeated_enums: list[Definition] = []
-        for migration in filter(_makes_project_tables, all_migrations()):
-            script = record_sql(migration.module.upgrade)
-            self._read(migration.revision, script, Path(migration.path).read_text())
-
-    def _read(self, name: str, script: OfflineScript, source: str) -> None:
-        block_count = len(self.made.blocks)
-        self.made.read(script.sql)
-        if script.error or len(self.made.blocks) > block_count:
-            self._partly_read[name] = source
-
-    def add_draft(self, source: str) -> None:
-        """Add the migration that is about to be written."""
-        script = record_sql(partial(exec, f"{source}\nupgrade()", {}))
-        created = Definitions()
-        created.read(script.sql)
-        enums = (each for each in created.all if each.kind is Kind.ENUM)
-        self._repeated_enums = [each for each in enums if self.made.find(Kind.ENUM, "", each.name)]
-        self._read("the new migration", script, source)
-
-    def differences(self) -> Iterator[Unwritten]:
-        """Yield each difference between the migrations and the project's tables."""
-        tables = [table for table in metadata.tables.values() if table not in WORKER_TABLES]
-        script = record_creation(tables)
-        if script.error:
-            cause = f"{type(script.error).__name__}: {script.error}"
-            yield Unwritten(f"Constraints and indexes were not compared. {cause}")
-            return
-        declared = Definitions(other_schemas())
-        declared.read(script.sql)
-        yield from map(_describe_repeated_enum, self._repeated_enums)
-        # If a table is created in another way, its constraints are unknown.
-        uncompared = declared.tables - self.made.tables
-        for table in sorted(uncompared):
-            yield Unwritten(f"The constraints and indexes of {table} were not compared.")
-        wanted = [each for each in declared.all if each.table not in uncompared]
-        made = [each for each in self.made.all if each.table in ("", *declared.tables)]
-        pairs, undeclared = _pair_up(wanted, made)
-        for new, old in pairs:
-            if old is None or old.text != new.text:
-                yield self._with_doubts(_describe_change(new, old), new, old)
-            elif old.name not in (None, new.name) and not old.has_old_name:
-                yield Unwritten(f"In the migrations, {_title(new)} has the name {old.name}.")
-        for old in undeclared:
-            yield Unwritten(
-                f"The migrations make {_title(old)}, which no table declares. It stays until you"
-                " drop it in a migration."
-            )
-
-    def _with_doubts(self, change: Unwritten, new: Definition, old: Definition | None) -> Unwritten:
-        """Point to the migrations that may make a change in a part that was not read."""
-        subject = unquote(new.table.rpartition(".")[2] or str(new.name))
-        names = [name for name, source in self._partly_read.items() if subject in source]
-        if not names:
-            return change
-        doubt = f"Check that first: a part of {', '.join(names)} could not be read."
-        is_needed = change.needs_migration and old is not None
-        return Unwritten(f"{change.sentence} {doubt}", change.lines, is_needed)
+def describe_differences(comparison: Comparison) -> list[Unwritten]:
+    """Describe the differences, in an order in which their lines can run."""
+    differences = sorted(comparison.differences, key=_position)
+    surplus = [_describe_surplus(*each) for each in comparison.enums.surplus.items()]
+    return [*map(_describe, differences), *surplus]
 
 
-def _makes_project_tables(migration: Script) -> bool:
-    is_component_s = is_builtin_migration(migration.revision)
-    return not is_component_s or (migration.revision == SAMPLE_REVISION and needs_sample_table())
+def describe_enum_changes(changes: EnumChanges) -> Unwritten | None:
+    """Describe the enum types and labels that the migrations lack. Its lines must run first."""
+    if not changes.names:
+        return None
+    lines = [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in changes.statements)]
+    if changes.additions:
+        lines.append("    with op.get_context().autocommit_block():")
+        lines += [f"        {_render_execution(each)}" for each in changes.additions]
+    types = ", and ".join(f"the enum type {name}" for name in sorted(changes.names))
+    sentence = f"The migrations lack {types}, or some labels. {_CHOICE_ADVICE}"
+    return Unwritten(sentence, lines, needs_migration=True)
 
 
-def _pair_up(
-    wanted: list[Definition], made: list[Definition]
-) -> tuple[list[tuple[Definition, Definition | None]], list[Definition]]:
-    """Pair each declared definition with its counterpart, and return the remaining ones too."""
-    counterparts: dict[Definition, Definition] = {}
-    remaining = list(made)
-    for is_match in (_has_same_name, _has_same_content, _has_name_without_prefix):
-        for new in wanted:
-            alike = (each for each in remaining if (each.kind, each.table) == (new.kind, new.table))
-            old = next((each for each in alike if is_match(new, each)), None)
-            if old and new not in counterparts:
-                counterparts[new] = old
-                remaining.remove(old)
-    ordered = sorted(wanted, key=lambda each: (each.table, each.name or ""))
-    return [(new, counterparts.get(new)) for new in ordered], remaining
+def with_import_of_steps(difference: Unwritten) -> Unwritten:
+    """Add the import that its lines need in an empty migration."""
+    if not any("steps." in line for line in difference.lines):
+        return difference
+    return replace(difference, lines=["from persistence import steps", *difference.lines])
 
 
-def _has_same_name(new: Definition, old: Definition) -> bool:
-    return new.name is not None and new.name == old.name
+def _position(difference: Difference) -> tuple[Any, ...]:
+    """Sort what is dropped first: it may be in the way, as a column's default is of a formula."""
+    kind, table, name, _ = difference.part
+    return difference.new is not None, list(Kind).index(kind), table.name, name or ""
 
 
-def _has_same_content(new: Definition, old: Definition) -> bool:
-    if new.kind is Kind.ENUM:
-        return False  # Columns refer to it by its name.
-    are_primary_keys = all(each.text.startswith("primary key") for each in (new, old))
-    return are_primary_keys or new.text == old.text
-
-
-def _has_name_without_prefix(new: Definition, old: Definition) -> bool:
-    """Tell whether a migration has named a check without the naming convention."""
-    return new.name == f"ck_{new.table}_{old.name}"
-
-
-def _title(definition: Definition) -> str:
-    title = f"the {definition.kind.value} {definition.name or definition.text}"
-    return f"{title} of {definition.table}" if definition.table else title
-
-
-def _quote(name: str | None) -> str:
-    return _POSTGRESQL.identifier_preparer.quote(unquote(name or ""))
-
-
-def _describe_change(new: Definition, old: Definition | None) -> Unwritten:
-    if new.kind is Kind.ENUM:
-        return _describe_enum(new, old)
-    sentence = f"The migrations seem to lack {_title(new)}."
+def _describe(difference: Difference) -> Unwritten:
+    new, old = difference
+    title = _title(difference.part)
+    lines = _RENDERERS[difference.part.kind](difference)
+    if new is None:
+        # The program reads and writes such a column in another way than the database does.
+        is_wrong = difference.part.kind in (Kind.FORMULA, Kind.COLLATION)
+        sentence = f"The migrations make {title}, which no table declares: {difference.part.text}."
+        return Unwritten(sentence, lines, needs_migration=is_wrong)
+    sentence = f"The migrations seem to lack {title}."
     if old:
-        sentence = f"The migrations seem to define {_title(new)} differently: {old.text}."
-    lines = _render_replacement(new, old)
-    if any("batch_op" in line for line in lines):
-        sentence += " On SQLite, a batch loses the table's triggers, collations and AUTOINCREMENT."
+        sentence = f"The migrations seem to define {title} differently: {old.text}."
     # The project has not asked for the check of a derived table, and works without it.
     is_ours = str(new.name).endswith(VERSION_CHECK_NAME)
     return Unwritten(sentence, lines, needs_migration=not is_ours)
 
 
-def _describe_repeated_enum(enum: Definition) -> Unwritten:
-    arguments = f"{', '.join(enum.labels)}, name={unquote(enum.name or '')!r}, create_type=False"
+def _describe_surplus(enum: sa.Enum, labels: list[str]) -> Unwritten:
+    name = _POSTGRESQL.identifier_preparer.format_type(enum)
     return Unwritten(
-        f"The new migration creates {_title(enum)} again, which fails on PostgreSQL. Replace its"
-        f" `sa.Enum(...)` by `sa.dialects.postgresql.ENUM({arguments})`. {_CHOICE_ADVICE}",
-        needs_migration=True,
+        f"In the migrations, the enum type {name} has the labels {', '.join(labels)}, and not"
+        f" {', '.join(enum.enums)}. {_CHOICE_ADVICE}",
+        [f"steps.set_enum_labels({name!r}, {enum.enums!r})"],
     )
 
 
-def _describe_enum(new: Definition, old: Definition | None) -> Unwritten:
-    if old is None:
-        sentence = f"The migrations seem to lack {_title(new)}. Create it before its first column."
-        create = f"CREATE TYPE {_quote(new.name)} AS ENUM ({', '.join(new.labels)})"
-        lines = _render_for_postgresql(create)
-        return Unwritten(f"{sentence} {_CHOICE_ADVICE}", lines, needs_migration=True)
-    additions = []
-    following = ""
-    for label in reversed(new.labels):
-        if label not in old.labels:
-            additions.append(f"ALTER TYPE {_quote(new.name)} ADD VALUE {label}{following}")
-        following = f" BEFORE {label}"
-    sentence = (
-        f"In the migrations, {_title(new)} has the labels {', '.join(old.labels)}, and not"
-        f" {', '.join(new.labels)}. {_CHOICE_ADVICE}"
-    )
-    return Unwritten(sentence, _render_for_postgresql(*additions), needs_migration=bool(additions))
+def _title(part: Definition) -> str:
+    if part.kind in (Kind.CONSTRAINT, Kind.INDEX):
+        return f"the {part.kind} {part.name or part.text} of {part.table}"
+    return f"the {part.kind} of {part.table}.{part.name}"
 
 
-def _render_replacement(new: Definition, old: Definition | None) -> list[str]:
-    """Return the code that creates a declared constraint or index, after dropping the old one."""
-    item = _find_declared(new)
-    if item is None or (old and not old.name):
+def _render_formula(difference: Difference) -> list[str]:
+    column = _column_of(difference.part)
+    if column is None or column.table.schema:
         return []
-    table, declared = item
-    if isinstance(declared, sa.Index):
-        return render_index_replacement(declared) if old else _render_index(declared)
-    # Only PostgreSQL shortens a long name. `op.f` keeps the naming convention from adding to it.
-    full_name = declared.name if isinstance(declared.name, conv) else unquote(str(new.name))
-    name = f"op.f({str(full_name)!r})"
+    formula = "None"
+    if computed := column.computed:
+        storage = "" if computed.persisted is None else f", persisted={computed.persisted}"
+        formula = f"sa.Computed({_render_expression(computed.sqltext)}{storage})"
+    return [f"steps.set_formula({column.table.name!r}, {str(column.name)!r}, {formula})"]
+
+
+def _render_collation(difference: Difference) -> list[str]:
+    column = _column_of(difference.part)
+    if column is None:
+        return []
+    call = f"alter_column({str(column.name)!r}, type_={render_column_type(column.type)})"
+    return _render_batch(column.table, call)
+
+
+def _render_default(difference: Difference) -> list[str]:
+    column = _column_of(difference.part)
+    if column is None or any(each and each.text.startswith("IDENTITY") for each in difference):
+        return []
+    default = "None"
+    if difference.new:
+        compilers = (each.ddl_compiler(each, None) for each in (_SQLITE, _POSTGRESQL))
+        texts = (escape_colons(each.get_column_default_string(column)) for each in compilers)
+        default = f"sa.text({_render_for_each(*texts)})"
+    call = f"alter_column({str(column.name)!r}, server_default={default})"
+    return _render_batch(column.table, call)
+
+
+def _render_constraint(difference: Difference) -> list[str]:
+    new, old = difference
+    part = difference.part
+    declared = new and _find_declared(new)
+    if (new and declared is None) or (old and not old.name):
+        return []
+    if not (part.is_primary_key or part.text.startswith("CHECK")):
+        # Alembic has compared all that SQLite knows of it.
+        return _render_constraint_for_postgresql(declared, old)
+    calls = []
+    if old:
+        namesake = declared if old.name == part.name else None
+        calls.append(f"drop_constraint({_render_name(namesake, old)})")
+    name = _render_name(declared, part)
     if isinstance(declared, sa.CheckConstraint):
-        condition = compile_condition(declared.sqltext, "postgresql")
-        call = f"create_check_constraint({name}, {condition!r})"
+        calls.append(f"create_check_constraint({name}, {_render_expression(declared.sqltext)})")
     elif isinstance(declared, sa.PrimaryKeyConstraint):
-        call = f"create_primary_key({name}, {[str(each.name) for each in declared.columns]!r})"
-    else:  # Alembic has compared all that SQLite knows of it.
-        add = str(sa.schema.AddConstraint(declared).compile(dialect=_POSTGRESQL))
-        quoted_table = _POSTGRESQL.identifier_preparer.format_table(table)
-        drops = [f"ALTER TABLE {quoted_table} DROP CONSTRAINT {_quote(old.name)}"] if old else []
-        return _render_for_postgresql(*drops, add)
-    if old is None:
-        return _render_batch(table, [call])
-    old_name = name if old.name == new.name else f"op.f({unquote(str(old.name))!r})"
-    return _render_batch(table, [f"drop_constraint({old_name})", call])
+        calls.append(f"create_primary_key({name}, {[str(each.name) for each in declared]!r})")
+    return _render_batch(part.table, *calls)
 
 
-def _find_declared(definition: Definition) -> tuple[sa.Table, sa.Index | sa.Constraint] | None:
-    """Return the object behind a definition. One that a listener creates has none."""
-    preparer = _POSTGRESQL.identifier_preparer
-    for table in metadata.tables.values():
-        if normalize(preparer.format_table(table), other_schemas()) != definition.table:
-            continue
-        items: list[sa.Index | sa.Constraint] = [*table.indexes, *table.constraints]
-        items += [each for column in table.columns for each in column.constraints]
-        for item in items:
-            name = item.name and preparer.format_constraint(item)
-            if name and normalize(name) == definition.name:
-                return table, item
+def _render_constraint_for_postgresql(declared: Any, old: Definition | None) -> list[str]:
+    statements = []
+    if old:
+        preparer = _POSTGRESQL.identifier_preparer
+        table, name = preparer.format_table(old.table), preparer.quote(old.name)
+        statements.append(f"ALTER TABLE {table} DROP CONSTRAINT {name}")
+    if declared is not None:
+        statements.append(str(sa.schema.AddConstraint(declared).compile(dialect=_POSTGRESQL)))
+    return [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in statements)]
+
+
+def _render_index(difference: Difference) -> list[str]:
+    declared = difference.new and _find_declared(difference.new)
+    if difference.new and declared is None:
+        return []
+    # The other database may have the index, though this one lacks it.
+    name = _render_name(declared, difference.part)
+    drop = f"op.drop_index({name}{_render_schema(difference.part.table)}, if_exists=True)"
+    if not isinstance(declared, sa.Index):
+        return [drop]
+    create = ops.UpgradeOps([ops.CreateIndexOp.from_index(declared)])
+    return [drop, *render_alembic_operations(create)]
+
+
+_RENDERERS = {
+    Kind.FORMULA: _render_formula,
+    Kind.COLLATION: _render_collation,
+    Kind.DEFAULT: _render_default,
+    Kind.CONSTRAINT: _render_constraint,
+    Kind.INDEX: _render_index,
+}
+
+
+def _column_of(part: Definition) -> sa.Column[Any] | None:
+    return next((column for column in part.table.columns if column.name == part.name), None)
+
+
+def _find_declared(part: Definition) -> Any:
+    """Return the constraint or index behind a definition. One that a listener creates has none."""
+    table = part.table
+    if part.is_primary_key:
+        return table.primary_key
+    items: list[Any] = [*table.indexes] if part.kind is Kind.INDEX else [*table.constraints]
+    items += [each for column in table.columns for each in column.constraints]
+    for item in items:
+        # Only PostgreSQL shortens a long name.
+        preparers = (each.identifier_preparer for each in (_SQLITE, _POSTGRESQL))
+        names = (
+            [each.format_constraint(item, _alembic_quote=False) for each in preparers]
+            if item.name
+            else []
+        )
+        if part.name in names:
+            return item
     return None
 
 
-def render_index_replacement(index: sa.Index) -> list[str]:
-    """Return the code that drops an index, and creates it as it is declared."""
-    assert index.table is not None
-    drop = f"op.drop_index(op.f({str(index.name)!r}){_render_schema(index.table)}, if_exists=True)"
-    return [drop, *_render_index(index)]
+def _render_name(declared: Any, part: Definition) -> str:
+    """Render a name whole. `op.f` keeps the naming convention from adding to it."""
+    name = declared.name if declared is not None and isinstance(declared.name, conv) else part.name
+    return f"op.f({str(name)!r})"
 
 
-def _render_index(index: sa.Index, if_not_exists: bool | None = None) -> list[str]:
-    create = ops.CreateIndexOp.from_index(index)
-    create.if_not_exists = if_not_exists
-    return render_alembic_operations(ops.UpgradeOps([create]))
+def _render_expression(expression: sa.ClauseElement) -> str:
+    return _render_for_each(
+        *(compile_condition(expression, each.name) for each in (_SQLITE, _POSTGRESQL))
+    )
 
 
-def _render_batch(table: sa.Table, calls: list[str]) -> list[str]:
-    lines = [f"with op.batch_alter_table({table.name!r}{_render_schema(table)}) as batch_op:"]
-    lines += [f"    batch_op.{call}" for call in calls]
-    # On SQLite, a batch loses the indexes on expressions.
-    for index in sorted(table.indexes, key=lambda index: str(index.name)):
-        if any(not isinstance(part, sa.Column) for part in index.expressions):
-            lines += _render_index(index, if_not_exists=True)
-    return lines
+def _render_for_each(on_sqlite: str, on_postgresql: str) -> str:
+    if on_sqlite == on_postgresql:
+        return repr(on_sqlite)
+    return f'{on_sqlite!r} if op.get_context().dialect.name == "sqlite" else {on_postgresql!r}'
+
+
+def _render_batch(table: sa.Table, *calls: str) -> list[str]:
+    opening = f"with op.batch_alter_table({table.name!r}{_render_schema(table)}) as batch_op:"
+    return [opening, *(f"    batch_op.{call}" for call in calls)]
 
 
 def _render_schema(table: sa.Table) -> str:
     return f", schema={table.schema!r}" if table.schema else ""
 
 
-def _render_for_postgresql(*statements: str) -> list[str]:
-    calls = [f"    op.execute({escape_colons(each)!r})" for each in statements]
-    return [_IF_POSTGRESQL, *calls] if calls else []
+def _render_execution(statement: str) -> str:
+    return f"op.execute({escape_colons(statement)!r})"

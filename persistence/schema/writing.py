@@ -9,7 +9,7 @@ from typing import Any
 from alembic.operations import ops
 from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import template_to_file
-from sqlalchemy import Index, Table
+from sqlalchemy import Table
 
 from persistence.columns import metadata
 from persistence.columns.custom_types import is_custom, type_in_database
@@ -18,21 +18,32 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_comparison_options as comparison
 from persistence.schema.comparing import compare_with_migrations
-from persistence.schema.ddl import Kind
-from persistence.schema.history import MIGRATIONS_FOLDER, histories, import_all_table_modules
-from persistence.schema.other_schemas import other_schema_error
+from persistence.schema.differences import compare_definitions
+from persistence.schema.history import (
+    MIGRATIONS_FOLDER,
+    histories,
+    import_all_table_modules,
+    project_migration_sources,
+)
+from persistence.schema.other_schemas import other_schema_error, other_schemas
 from persistence.schema.part_planning import PartsPlan
 from persistence.schema.parts import PartsByColumn, parts_of_tables
 from persistence.schema.planning import plan_upgrade_and_downgrade_lines
 from persistence.schema.rendering import (
     MIGRATION_FILE_IMPORTS,
     AlembicOperations,
+    create_table_operations,
     flatten_alembic_operations,
     format_comment_lines,
     render_alembic_operations,
     render_item,
 )
-from persistence.schema.unwritten import MigratedDefinitions, Unwritten, render_index_replacement
+from persistence.schema.scratch import refusing_connections_of_migrations
+from persistence.schema.unwritten import (
+    describe_differences,
+    describe_enum_changes,
+    with_import_of_steps,
+)
 
 __all__ = [
     "NextMigration",
@@ -48,7 +59,11 @@ _DROP_COLUMN_OR_TABLE_WARNING = (
     " or apply this migration one release later."
 )
 
-_IMPORT_BY_PREFIX = {"op.": "from alembic import op", "sa.": "import sqlalchemy as sa"}
+_IMPORT_BY_PREFIX = {
+    "op.": "from alembic import op",
+    "sa.": "import sqlalchemy as sa",
+    "steps.": "from persistence import steps",
+}
 # A step that stops a migration, at least if there are rows, until a person has edited the file.
 _DECISION_PATTERN = re.compile(r"^\s*(?:steps\.stop_|# The next step stops)|convert=None")
 
@@ -59,26 +74,32 @@ class SchemaDifferences:
     Attributes:
         steps: Each difference in words, such as `add column orders.colour`.
         unwritten: The differences that remain after the migration of these steps.
+        failure: What was not compared, and why; None if all was.
         decision_count: The number of places at which that migration may stop for a decision.
     """
 
     def __init__(self, database: Database) -> None:
-        comparison = compare_with_migrations(database)
-        definitions = MigratedDefinitions()
-        _spare_existing_objects(comparison.operations, definitions)
-        self.steps = [
-            _describe_alembic_operation(step)
-            for step in flatten_alembic_operations(comparison.operations)
-        ]
-        parts = PartsPlan(comparison.parts, comparison.operations)
-        self.steps += parts.differences
-        self._record = parts.record
-        self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison, parts)
+        with refusing_connections_of_migrations():
+            comparison = compare_with_migrations(database)
+            _spare_existing_objects(comparison.operations)
+            operations = flatten_alembic_operations(comparison.operations)
+            self.steps = [_describe_alembic_operation(each) for each in operations]
+            parts = PartsPlan(comparison.parts, comparison.operations)
+            self.steps += parts.differences
+            self._record = parts.record
+            self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison, parts)
+            remainder = compare_definitions(database, _source_without_stops(self._upgrade))
         self.decision_count = len(list(filter(_DECISION_PATTERN.search, self._upgrade)))
-        if self.steps:
-            definitions.add_draft(NextMigration("").source("Draft", self._upgrade, []))
-        self.unwritten = list(definitions.differences())
-        self.unwritten += _describe_changes_on_sqlite(comparison.changed_on_sqlite, self.unwritten)
+        self.failure = remainder.failure
+        self.unwritten = describe_differences(remainder)
+        enum_change = describe_enum_changes(remainder.enums)
+        if enum_change and self.steps:  # The other steps may need its types and labels.
+            self.steps.append(enum_change.sentence)
+            self._upgrade = enum_change.lines + self._upgrade
+        elif enum_change:
+            self.unwritten.insert(0, enum_change)
+        if not self.steps:
+            self.unwritten = [with_import_of_steps(each) for each in self.unwritten]
 
     def migration(self, text: str) -> dict[str, str]:
         """Return the path and source code of a migration that makes the schema match the code."""
@@ -86,39 +107,35 @@ class SchemaDifferences:
         source = migration.source(text, self._upgrade, self._downgrade, self._record)
         # Unused imports are removed later, but the advised lines may need these.
         advice = " ".join(line for each in self.unwritten for line in each.lines)
+        code = " ".join(line for line in self._upgrade if not line.startswith("#"))
         for prefix, statement in _IMPORT_BY_PREFIX.items():
-            if prefix in advice and prefix not in " ".join(self._upgrade):
+            if prefix in advice and prefix not in code:
                 source = source.replace(statement, f"{statement}  # noqa: F401", 1)
         return {migration.path: source}
 
 
-def _spare_existing_objects(operations: ops.UpgradeOps, definitions: MigratedDefinitions) -> None:
-    """Keep the operations from creating a table or an index that only SQLite lacks."""
+def _spare_existing_objects(operations: ops.UpgradeOps) -> None:
+    """Keep the operations from creating a table or an index that only SQLite may lack."""
     singles = flatten_alembic_operations(operations)
     dropped = {each.index_name for each in singles if isinstance(each, ops.DropIndexOp)}
+    words = set(re.findall(r"\w+", "\n".join(project_migration_sources())))
     for operation in singles:
         if isinstance(operation, ops.CreateTableOp):
-            name = f"{operation.schema}.{operation.table_name}"
-            if name in definitions.made.tables:
-                raise other_schema_error(name)
-        elif isinstance(operation, ops.CreateIndexOp) and operation.index_name not in dropped:
-            # A batch may have lost it on SQLite.
-            existing = definitions.made.find(Kind.INDEX, operation.table_name, operation.index_name)
-            operation.if_not_exists = True if existing else None
+            if (
+                operation.schema in other_schemas()
+                and {operation.schema, operation.table_name} <= words
+            ):
+                raise other_schema_error(f"{operation.schema}.{operation.table_name}")
+        elif isinstance(operation, ops.CreateIndexOp) and operation.index_name in words - dropped:
+            operation.if_not_exists = True
 
 
-def _describe_changes_on_sqlite(
-    indexes: Iterable[Index], named: list[Unwritten]
-) -> list[Unwritten]:
-    """Describe the indexes that differ on SQLite, unless their replacement is advised already."""
-    advised = [each.lines for each in named]
-    changes = []
-    for index in indexes:
-        lines = render_index_replacement(index)
-        sentence = f"The migrations seem to give the index {index.name} another `sqlite_where`."
-        if lines not in advised:
-            changes.append(Unwritten(sentence, lines, needs_migration=True))
-    return changes
+def _source_without_stops(upgrade: list[str]) -> str:
+    """Return the next migration as it runs on empty tables, once its decisions have been made."""
+    lines = [line.replace("convert=None", "convert=str") for line in upgrade]
+    return NextMigration("").source(
+        "Draft", [line for line in lines if not line.startswith("steps.stop_")], []
+    )
 
 
 def _describe_alembic_operation(operation: Any) -> str:
@@ -234,9 +251,5 @@ def tables_referring_to(tables: Sequence[Table]) -> list[str]:
 def _create_and_drop_table_operations(
     tables: Sequence[Table],
 ) -> tuple[AlembicOperations, AlembicOperations]:
-    steps: list[ops.MigrateOperation] = []
-    for table in tables:
-        indexes = sorted(table.indexes, key=lambda index: str(index.name))
-        steps += [ops.CreateTableOp.from_table(table), *map(ops.CreateIndexOp.from_index, indexes)]
     drops = [ops.DropTableOp.from_table(table) for table in reversed(tables)]
-    return ops.UpgradeOps(steps), ops.UpgradeOps(drops)
+    return create_table_operations(tables), ops.UpgradeOps(drops)

@@ -32,6 +32,10 @@ _CATALOGUE = text("""
     UNION ALL
     SELECT indexname || ' (index)', indexdef FROM pg_indexes WHERE tablename IN ('items', 'shelves')
     UNION ALL
+    SELECT 'items.' || column_name,
+        concat_ws(' ', column_default, generation_expression, collation_name)
+    FROM information_schema.columns WHERE table_name = 'items'
+    UNION ALL
     SELECT typname, string_agg(enumlabel, ',' ORDER BY enumsortorder)
     FROM pg_enum JOIN pg_type ON pg_type.oid = enumtypid GROUP BY typname
 """)
@@ -58,8 +62,10 @@ class TableShop(ChangingShop):
 
     def follow_advice(self, said: str) -> None:
         """Add the lines that `new migration` has printed, to its file or to an empty one."""
-        lines = re.findall(r"^    ((?: {4})?(?:with |if |op\.|batch_op\.).*)", said, re.MULTILINE)
-        if "No migration was written" in said:
+        lines = re.findall(
+            r"^    ((?: {4}){0,2}(?:with |if |from |steps\.|op\.|batch_op\.).*)", said, re.MULTILINE
+        )
+        if "create an empty one" in said:
             self.write_by_hand(*lines)
         elif lines:
             code = "".join(f"    {line}\n" for line in lines).replace("\\", "\\\\")
@@ -71,6 +77,6 @@ class TableShop(ChangingShop):
 
 
 def catalogue(url: str) -> dict[str, str]:
-    """Return the constraints and indexes of `items` and `shelves`, and all enums, by name."""
+    """Return the parts of `items` and `shelves`, and all enums, by name."""
     with connect(url) as connection:
         return dict(connection.execute(_CATALOGUE).all())

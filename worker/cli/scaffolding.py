@@ -101,17 +101,30 @@ def new_migration(text: str, dry_run: bool) -> None:
         click.echo(f"{'found':>12}  {step}")
     for difference in differences.unwritten:
         _print_unwritten(difference)
+    if differences.failure:
+        click.echo(f"{'skipped':>12}  {differences.failure}")
     if differences.steps:
         next_steps = _advise_on_new_migration(differences)
         _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
-    elif any(each.needs_migration for each in differences.unwritten):
-        click.echo(
-            "No migration was written. Next: create an empty one with"
-            f" `alembic revision -m {shlex.quote(text)}`, and add the lines above to its `upgrade`."
-        )
     else:
-        extent = "classes in all else" if differences.unwritten else "classes"
-        click.echo(f"No migration is needed: the existing migrations match the {extent}.")
+        click.echo(_conclude_without_migration(differences, text))
+
+
+def _conclude_without_migration(differences: SchemaDifferences, text: str) -> str:
+    advice = (
+        f"create an empty one with `alembic revision -m {shlex.quote(text)}`, and add the lines"
+        " above to its `upgrade`."
+    )
+    if any(each.needs_migration for each in differences.unwritten):
+        return f"No migration was written. Next: {advice}"
+    if differences.failure:
+        conclusion = "No migration was written: what could be compared needs none."
+    elif differences.unwritten:
+        conclusion = "No migration is needed for what the classes declare."
+    else:
+        conclusion = "No migration is needed: the existing migrations match the classes."
+    has_lines = any(each.lines for each in differences.unwritten)
+    return f"{conclusion} To follow a note, {advice}" if has_lines else conclusion
 
 
 def _print_unwritten(difference: Unwritten) -> None:

@@ -6,13 +6,12 @@ Migration files import this package, so its names and their behaviour do not cha
 The steps need a connection to the database, so `alembic upgrade --sql` cannot print them.
 
 On SQLite, a step that changes a column rebuilds the table, and keeps all its constraints, indexes
-and triggers. Alembic's `batch_alter_table`, which a migration uses to add or drop a constraint,
-loses triggers and indexes on expressions.
+and triggers.
 
 A migration runs more than once, so it must have no effects outside its own connection.
 `new migration` applies all migrations to an empty SQLite database in memory. A process on SQLite
-does the same at its start, to learn the units of `BIGINT` columns. `new migration` also runs them
-offline, without the steps, to read their SQL for PostgreSQL.
+does the same at its start, to learn the units of `BIGINT` columns. If the project needs PostgreSQL,
+`new migration` also applies them to an empty database on that server.
 
 Example:
     ```python
@@ -36,6 +35,7 @@ from persistence.schema.steps.json_values import (
 )
 from persistence.schema.steps.numbers import change_number
 from persistence.schema.steps.renaming import rename_aggregate, stop_if_rows, stop_if_values
+from persistence.schema.steps.replacing import set_enum_labels, set_formula
 from persistence.schema.steps.retyping import convert_column
 from persistence.schema.steps.rows import MigrationStopped
 
@@ -51,6 +51,8 @@ __all__ = [
     "rename_aggregate",
     "rename_part",
     "rewrite_json",
+    "set_enum_labels",
+    "set_formula",
     "set_nullable",
     "stop_if_part",
     "stop_if_rows",

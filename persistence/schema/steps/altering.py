@@ -1,13 +1,16 @@
 """Migration helpers that change one column's type, default or nullability, and nothing else."""
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import partial
 
 import sqlalchemy as sa
 from alembic import op
 
 from persistence.schema.column_types import ColumnType
+from persistence.schema.sqlite_sql import TOKEN_PATTERN
 from persistence.schema.steps.rows import (
     MigrationStopped,
     check_deferred_constraints,
@@ -16,10 +19,6 @@ from persistence.schema.steps.rows import (
     run_sql,
 )
 
-# A comment, a quoted name or string, a word, or any other character.
-_SQL_TOKEN_PATTERN = re.compile(
-    r"""--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\]|\w+|\S""", re.DOTALL
-)
 _TABLE_NAME_DURING_REBUILD = "_table_before_rebuild"
 
 
@@ -79,7 +78,10 @@ def redefine_column(
 ) -> None:
     """Give a column a new definition. `values` is SQL that computes its values from the old row."""
     if is_sqlite():
-        _rebuild_sqlite_table(table, column, new, values or quote_sql_identifier(column))
+        old = read_column_definition(table, column)
+        rebuild_sqlite_table(table, column, partial(_redefine, old, new), values)
+        if read_column_definition(table, column) != new:
+            raise MigrationStopped(f"The SQL that defines {table}.{column} is not understood")
         return
     check_deferred_constraints(table)
     old = read_column_definition(table, column)
@@ -96,11 +98,18 @@ def redefine_column(
         )
 
 
-def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values: str) -> None:
+def rebuild_sqlite_table(
+    table: str, column: str, edit: Callable[[str], str], values: str | None = None
+) -> None:
     """Change a SQLite column by recreating its table from edited CREATE SQL and copying the rows.
 
-    Alembic's batch mode rebuilds a table from its reflection instead. That loses triggers and
-    indexes on expressions, and it casts values: the text 2026-01-31 becomes the date 2026.
+    Alembic's batch mode casts values instead: the text 2026-01-31 becomes the date 2026.
+
+    Args:
+        table: The name of the table.
+        column: The name of the column.
+        edit: Changes the SQL that follows the column's name.
+        values: The SQL that computes the column's values from the old row, if they change.
     """
     connection = op.get_bind()
     if run_sql("PRAGMA foreign_keys").scalar_one():
@@ -110,10 +119,9 @@ def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values
         " ORDER BY type <> 'table', rowid"
     )
     create_table, *indexes_and_triggers = connection.scalars(statements, {"table": table})
-    stored_columns = sa.text("SELECT name FROM pragma_table_xinfo(:table) WHERE NOT hidden")
-    names = connection.scalars(stored_columns, {"table": table}).all()
-    create_table = _replace_column_in_create_sql(
-        create_table, column, read_column_definition(table, column), new
+    start, end = _find_column_span_in_sql(create_table, column)
+    create_table = (
+        f"{create_table[:start]} {edit(create_table[start:end].strip())}{create_table[end:]}"
     )
 
     # In legacy mode, foreign keys, views and triggers elsewhere keep the table's original name.
@@ -121,12 +129,13 @@ def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values
     run_sql(f"ALTER TABLE {quote_sql_identifier(table)} RENAME TO {_TABLE_NAME_DURING_REBUILD}")
     run_sql("PRAGMA legacy_alter_table = OFF")
     run_sql(create_table)
-    if read_column_definition(table, column) != new:
-        raise MigrationStopped(f"The SQL that defines {table}.{column} is not understood")
     if re.search(r"\bAUTOINCREMENT\b", create_table, re.IGNORECASE):
         keep_counter = sa.text("UPDATE sqlite_sequence SET name = :table WHERE name = :old")
         connection.execute(keep_counter, {"table": table, "old": _TABLE_NAME_DURING_REBUILD})
+    stored_columns = sa.text("SELECT name FROM pragma_table_xinfo(:table) WHERE NOT hidden")
+    names = connection.scalars(stored_columns, {"table": table}).all()
     targets = ", ".join(map(quote_sql_identifier, names))
+    values = values or quote_sql_identifier(column)
     sources = ", ".join(values if name == column else quote_sql_identifier(name) for name in names)
     old_rows = f"SELECT {sources} FROM {_TABLE_NAME_DURING_REBUILD}"  # noqa: S608 - names are quoted
     run_sql(f"INSERT INTO {quote_sql_identifier(table)} ({targets}) {old_rows}")
@@ -135,12 +144,9 @@ def _rebuild_sqlite_table(table: str, column: str, new: ColumnDefinition, values
         run_sql(statement)
 
 
-def _replace_column_in_create_sql(
-    sql: str, column: str, old: ColumnDefinition, new: ColumnDefinition
-) -> str:
+def _redefine(old: ColumnDefinition, new: ColumnDefinition, sql: str) -> str:
     """Replace the type, `DEFAULT` and `NOT NULL` of a column, and keep its other constraints."""
-    start, end = _find_column_span_in_sql(sql, column)
-    rest = sql[start:end].strip()[len(old.type) :]
+    rest = sql[len(old.type) :]
     if old.default is not None:
         default = re.escape(old.default)
         rest = re.sub(rf"(?i)\bDEFAULT\s*(\(\s*{default}\s*\)|{default})", "", rest, count=1)
@@ -152,14 +158,13 @@ def _replace_column_in_create_sql(
         parts.append(f"DEFAULT {new.default}" if is_literal else f"DEFAULT ({new.default})")
     if not new.nullable:
         parts.append("NOT NULL")
-    definition = " ".join([*parts, rest.strip()]).rstrip()
-    return f"{sql[:start]} {definition}{sql[end:]}"
+    return " ".join([*parts, rest.strip()]).rstrip()
 
 
 def _find_column_span_in_sql(create_table: str, column: str) -> tuple[int, int]:
     """Return the start and end offsets of a column's type and constraints in CREATE TABLE."""
     depth, start, end, previous = 0, None, 0, ""
-    for match in _SQL_TOKEN_PATTERN.finditer(create_table):
+    for match in TOKEN_PATTERN.finditer(create_table):
         token = match[0]
         if token.startswith(("--", "/*")):
             continue

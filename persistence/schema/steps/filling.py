@@ -22,11 +22,9 @@ from persistence.schema.steps.rows import (
     lock_table_against_writes,
     quote_sql_identifier,
     recompute_column_values,
-    step,
 )
 
 
-@step
 def fill_column(table: str, column: str, column_type: ColumnType, value: Callable[[], Any]) -> None:
     """Give a value to each row in which a column is NULL.
 
@@ -44,7 +42,6 @@ def fill_column(table: str, column: str, column_type: ColumnType, value: Callabl
     recompute_column_values(table, source, column, written_as, lambda _: value(), source.is_(None))
 
 
-@step
 def fill_with_class_default(
     table: str,
     column: str,
@@ -113,7 +110,6 @@ def _find_field(table: str, column: str, column_type: ColumnType) -> _FieldWithD
     return _FieldWithDefault(present.type, factory) if factory else None
 
 
-@step
 def set_nullable(table: str, column: str, nullable: bool) -> None:
     """Allow or forbid NULL in a column.
 

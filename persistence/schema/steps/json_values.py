@@ -15,11 +15,9 @@ from persistence.schema.steps.rows import (
     lock_table_against_writes,
     read_column_values,
     recompute_column_values,
-    step,
 )
 
 
-@step
 def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
     """Rewrite the value objects in a column, for example to change the type of a part.
 
@@ -62,7 +60,6 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
     check_deferred_constraints(table)
 
 
-@step
 def rename_part(table: str, column: str, old: str, new: str) -> None:
     """Rename a part in each stored value that has it, or move it into or out of a nested object.
 
@@ -104,7 +101,6 @@ def rename_part(table: str, column: str, old: str, new: str) -> None:
     rewrite_json(table, column, rename)
 
 
-@step
 def remove_part(table: str, column: str, part: str) -> None:
     """Delete a part from each stored value that has it.
 
@@ -123,7 +119,6 @@ def remove_part(table: str, column: str, part: str) -> None:
     rewrite_json(table, column, remove)
 
 
-@step
 def stop_until_chosen(table: str, column: str, part: str) -> None:
     """Stop the migration, until a person replaces this step by a part's rename or removal.
 
@@ -147,7 +142,6 @@ def stop_until_chosen(table: str, column: str, part: str) -> None:
     )
 
 
-@step
 def stop_if_part(table: str, column: str, part: str) -> None:
     """Stop the migration if a stored value has a part that may have been renamed.
 

@@ -23,14 +23,12 @@ from persistence.schema.steps.rows import (
     is_sqlite,
     lock_table_against_writes,
     quote_sql_identifier,
-    step,
 )
 
 _INT64_DIGITS = 19  # of a 64-bit integer
 _SQL_NUMBER_LITERAL_PATTERN = re.compile(r"\(?'?(-?\d+(?:\.\d+)?)'?\)?(?:::[\w ]+)?")
 
 
-@step
 def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) -> None:
     """Change the type of an integer or decimal column, and keep every value.
 

@@ -9,14 +9,12 @@ from persistence.schema.steps.rows import (
     count_rows,
     lock_table_against_writes,
     quote_sql_identifier,
-    step,
 )
 from persistence.table_derivation import plural
 
 _removed_aggregates_table = sa.table("removed", sa.column("aggregate_type", sa.Text()))
 
 
-@step
 def stop_if_values(table: str, column: str) -> None:
     """Stop the migration if a column that it would drop, but may have been renamed, has values.
 
@@ -38,7 +36,6 @@ def stop_if_values(table: str, column: str) -> None:
         )
 
 
-@step
 def stop_if_rows(table: str) -> None:
     """Stop the migration if the table of an aggregate that may have been renamed still has data.
 
@@ -61,7 +58,6 @@ def stop_if_rows(table: str) -> None:
         )
 
 
-@step
 def rename_aggregate(old: str, new: str) -> None:
     """Rename an aggregate type in the table that keeps the last versions of removed aggregates.
 

@@ -16,13 +16,11 @@ from persistence.schema.steps.rows import (
     quote_sql_identifier,
     recompute_column_values,
     run_sql,
-    step,
 )
 
 _CONVERSION_TEMP_COLUMN = "_converted_value"
 
 
-@step
 def convert_column(
     table: str,
     column: str,

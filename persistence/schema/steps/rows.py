@@ -1,7 +1,6 @@
 """Reading and rewriting the rows of a table in a migration, one page at a time."""
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import wraps
 from typing import Any
 
 import sqlalchemy as sa
@@ -12,22 +11,10 @@ from persistence.schema.column_types import (
     is_value_loaded_unchanged,
     require_python_type,
 )
-from persistence.schema.offline import is_recording
 
 PAGE_ROWS = 1000
 
 PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
-
-
-def step[**P](function: Callable[P, None]) -> Callable[P, None]:
-    """Mark a function as a step, which needs the database and changes no constraint or index."""
-
-    @wraps(function)
-    def run_unless_skipped(*arguments: P.args, **options: P.kwargs) -> None:
-        if not is_recording.get():
-            function(*arguments, **options)
-
-    return run_unless_skipped
 
 
 class MigrationStopped(Exception):
@@ -40,6 +27,11 @@ def is_sqlite() -> bool:
 
 def quote_sql_identifier(name: str) -> str:
     return op.get_bind().dialect.identifier_preparer.quote_identifier(name)
+
+
+def quote_sql_string(text: str) -> str:
+    escaped = text.replace("'", "''")
+    return f"'{escaped}'"
 
 
 def run_sql(statement: str) -> sa.CursorResult[Any]:

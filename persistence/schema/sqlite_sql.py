@@ -1,0 +1,102 @@
+"""Splits the statements in `sqlite_master`, which SQLite keeps as they were sent."""
+
+import re
+from collections.abc import Iterator
+from itertools import groupby
+from typing import NamedTuple
+
+import sqlalchemy as sa
+
+# A comment, a quoted name or string, a number, a word, an operator, or any other character.
+TOKEN_PATTERN = re.compile(
+    r"""--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\[[^\]]*\]"""
+    r"|\d+\.\d+|\w+|[<>!=]=|<>|\|\||\S",
+    re.DOTALL,
+)
+_PARAMETER_COLON_PATTERN = re.compile(r"(?<![:\w\\]):(?=\w)")
+_SYNONYMS = {"!=": "<>", "==": "=", "true": "1", "false": "0"}
+_CONSTRAINT_KEYWORDS = ("constraint", "primary", "unique", "check", "foreign")
+_SELECT_TABLE = sa.text(
+    "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = :table COLLATE NOCASE"
+)
+
+
+class Check(NamedTuple):
+    name: str | None
+    condition: str
+
+
+class TableSql:
+    """The parts of a `CREATE TABLE` that SQLite's pragmas do not tell.
+
+    Attributes:
+        keywords: The words outside parentheses in its columns and constraints, in lower case.
+        checks: Its checks, also those inside a column.
+        collations: The collation of each column that names one.
+        formulas: The expression of each generated column.
+    """
+
+    def __init__(self, connection: sa.Connection, table: str) -> None:
+        self.keywords: set[str] = set()
+        self.checks: list[Check] = []
+        self.collations: dict[str, str] = {}
+        self.formulas: dict[str, str] = {}
+        statement = connection.scalar(_SELECT_TABLE, {"table": table}) or ""
+        body = next((piece for piece in split(statement) if piece.startswith("(")), "()")
+        for is_comma, pieces in groupby(split(body[1:-1]), lambda piece: piece == ","):
+            if not is_comma:
+                self._read_item(list(pieces))
+
+    def _read_item(self, pieces: list[str]) -> None:
+        column = unquote(pieces[0])
+        words = [piece.lower() for piece in pieces]
+        first = 0 if words[0] in _CONSTRAINT_KEYWORDS else 1
+        self.keywords.update(words[first:])
+        for index in range(first, len(pieces) - 1):
+            argument = pieces[index + 1]
+            if words[index] == "check":
+                has_name = index >= 2 and words[index - 2] == "constraint"
+                name = unquote(pieces[index - 1]) if has_name else None
+                self.checks.append(Check(name, argument[1:-1]))
+            elif words[index] == "collate":
+                self.collations[column] = unquote(argument)
+            elif words[index] == "as":
+                self.formulas[column] = argument[1:-1]
+
+
+def split(sql: str) -> Iterator[str]:
+    """Yield the tokens of SQL without its comments. A parenthesis with its content is one."""
+    depth = start = 0
+    for token in TOKEN_PATTERN.finditer(sql):
+        if token[0].startswith(("--", "/*")):
+            continue
+        if depth == 0:
+            start = token.start()
+        depth += {"(": 1, ")": -1}.get(token[0], 0)
+        if depth == 0:
+            yield sql[start : token.end()]
+
+
+def normalize(sql: str) -> str:
+    """Spell an expression in lower case, without quotes around names or outer parentheses."""
+    pieces = list(split(sql))
+    if len(pieces) == 1 and pieces[0].startswith("("):
+        return normalize(pieces[0][1:-1])
+    return " ".join(map(_normalize_piece, pieces))
+
+
+def _normalize_piece(piece: str) -> str:
+    if piece.startswith("("):
+        return f"({normalize(piece)})"
+    if piece.startswith("'"):
+        return piece
+    return _SYNONYMS.get(piece.lower(), unquote(piece).lower())
+
+
+def escape_colons(sql: str) -> str:
+    """Keep `sa.text` from taking a word after a colon for a parameter."""
+    return _PARAMETER_COLON_PATTERN.sub(r"\\:", sql)
+
+
+def unquote(name: str) -> str:
+    return name[1:-1].replace('""', '"') if name.startswith(('"', "`", "[", "'")) else name
