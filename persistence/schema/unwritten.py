@@ -13,7 +13,7 @@ from sqlalchemy.schema import conv
 
 from persistence.schema.definitions import Definition, Kind
 from persistence.schema.differences import Comparison, Difference
-from persistence.schema.enum_types import EnumChanges
+from persistence.schema.enum_types import EnumChanges, Labels
 from persistence.schema.rendering import (
     compile_condition,
     render_alembic_operations,
@@ -54,7 +54,7 @@ def describe_enum_changes(changes: EnumChanges) -> Unwritten | None:
     """Describe the enum types and labels that the migrations lack. Its lines must run first."""
     if not changes.names:
         return None
-    lines = [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in changes.statements)]
+    lines = [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in changes.creations)]
     if changes.additions:
         lines.append("    with op.get_context().autocommit_block():")
         lines += [f"        {_render_execution(each)}" for each in changes.additions]
@@ -93,12 +93,11 @@ def _describe(difference: Difference) -> Unwritten:
     return Unwritten(sentence, lines, needs_migration=not is_ours)
 
 
-def _describe_surplus(enum: sa.Enum, labels: list[str]) -> Unwritten:
-    name = _POSTGRESQL.identifier_preparer.format_type(enum)
+def _describe_surplus(name: str, labels: Labels) -> Unwritten:
     return Unwritten(
-        f"In the migrations, the enum type {name} has the labels {', '.join(labels)}, and not"
-        f" {', '.join(enum.enums)}. {_CHOICE_ADVICE}",
-        [f"steps.set_enum_labels({name!r}, {enum.enums!r})"],
+        f"In the migrations, the enum type {name} has the labels {', '.join(labels.made)}, and not"
+        f" {', '.join(labels.declared)}. {_CHOICE_ADVICE}",
+        [f"steps.set_enum_labels({name!r}, {labels.declared!r})"],
     )
 
 

@@ -26,6 +26,7 @@ sa.Table(
     sa.Column("note", sa.Text, server_default="none"),
     sa.Column("paid", sa.Boolean, server_default=sa.false()),
     sa.Column("seen", sa.DateTime),
+    sa.Column("kind", sa.Text),
     sa.CheckConstraint("net > 0", name="net"),
     sa.CheckConstraint("gross < 1000", name="gross"),
     sa.CheckConstraint(r"mail NOT LIKE '%\:x'", name="mail"),
@@ -73,7 +74,7 @@ CHANGES_FOR_POSTGRESQL = {
         *('"DONE"', '"DONE", "X"'),
     ),
     "label as a default": ('default="OPEN"', 'default="FIRST"', 'Enum("', 'Enum("FIRST", "'),
-    "renamed type": ('name="state"', 'name="status"'),
+    "text to enum": ('"kind", sa.Text', '"kind", sa.Enum("A", name="kind")'),
     "new enum column": ("# more", 'sa.Column("size", sa.Enum("S", "L", name="size")), # more'),
     "match": ('"shelves.id"', '"shelves.id", match="FULL"'),
     "method": ('"ix_code", "code"', '"ix_code", "code", postgresql_using="hash"'),
@@ -119,7 +120,9 @@ def test_a_change_reaches_both_databases(shop, postgresql_server, source, edits,
     shop.declare(source)
     said = shop.new_migration(url)
     # Alembic writes that check without the backslash, so that `:x` counts as a parameter.
-    assert re.findall(r"^ *(?:to do|note|skipped)  .*?(ck_\w+|$)", said, re.MULTILINE) == ["ck_items_mail"], said
+    assert re.findall(r"^ *(?:to do|note|skipped)  .*?(ck_\w+|$)", said, re.MULTILINE) == [
+        "ck_items_mail"
+    ], said
     shop.follow_advice(said)
     shop.migrate()
     for each in shop.urls:
@@ -131,6 +134,7 @@ def test_a_change_reaches_both_databases(shop, postgresql_server, source, edits,
     said = shop.new_migration(url)
     assert "match the classes" not in said
     shop.follow_advice(said)
+    shop.newest.write_text(shop.newest.read_text().replace("convert=None", "convert=str"))
     shop.migrate()
 
     assert shop.new_migration(url) == NOTHING

@@ -1,5 +1,6 @@
 """After migrations are squashed or deleted, `migrate` applies each change or says what to do."""
 
+import re
 from contextlib import ExitStack
 from itertools import count
 
@@ -244,3 +245,78 @@ def test_the_last_release_migrates_and_starts_after_a_squash(releases, make_data
 
     assert_has_every_change(production)
     third.migrates_and_starts(production, component)
+
+
+def insert_before_size(project, name):
+    project.change_data(name, "0002_colour")
+    edit(
+        project.migrations / "0003_size.py",
+        'down_revision = "0002_colour"',
+        f"down_revision = {name!r}",
+    )
+
+
+@pytest.mark.parametrize("command", ["shop migrate", "alembic upgrade heads"])
+def test_a_migration_that_a_merge_has_put_earlier_is_not_skipped(
+    releases, make_database, tmp_path, command
+):
+    production = make_database(releases["first"])
+    releases["third"].run(production, *command.split())
+    merged = releases["third"].release(tmp_path)
+    insert_before_size(merged, "0002_lower")
+    for _ in ("at first", "after Alembic has gone on"):
+        said = merged.stops(production)
+        assert "has had 0003_size, but not 0002_lower" in said
+        assert "Move it to the end" in said
+        (merged.migrations / "0004_more.py").write_text(
+            'revision, down_revision = "0004_more", "0003_size"\ndef upgrade(): pass\n'
+        )
+        merged.run(production, "alembic", "upgrade", "heads")
+
+    (merged.migrations / "0002_lower.py").unlink()
+    edit(merged.migrations / "0003_size.py", "0002_lower", "0002_colour")
+    merged.change_data("0005_lower", "0004_more")
+    merged.migrates(production)
+    assert execute(production, "SELECT value FROM orders") == [("changed",)]
+
+
+def test_a_migration_may_be_put_earlier_after_a_downgrade(releases, make_database, tmp_path):
+    production = make_database(releases["third"])
+    merged = releases["third"].release(tmp_path)
+    merged.run(production, "alembic", "downgrade", "0002_colour")
+    insert_before_size(merged, "0002_lower")
+    merged.run(production, "alembic", "upgrade", "heads")
+    assert "up to date" in merged.migrates(production)
+    assert execute(production, "SELECT value FROM orders") == [("changed",)]
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        "execute(\"UPDATE orders SET value = 'changed'\")",
+        "create_index('ix_value', 'orders', ['value'])",
+        "drop_table('remembered_migrations')",
+    ],
+)
+def test_without_a_memory_no_later_migration_is_skipped(releases, make_database, tmp_path, step):
+    production = make_database(releases["third"])
+    execute(production, "DELETE FROM remembered_migrations")
+    project = releases["third"].release(tmp_path)
+    project.squash_by_deleting()
+    project.change_data("0002_data", "0001_squashed")
+    edit(project.migrations / "0002_data.py", "execute.*", step)
+    assert "Nothing shows that it has had 0002_data," in project.stops(production)
+
+
+def test_a_rollback_works_without_a_memory(releases, make_database, tmp_path):
+    production = make_database(releases["squashed"])
+    execute(production, "DELETE FROM remembered_migrations")
+    assert "newer than this program" in releases["third"].migrates(production)
+
+    later = releases["squashed"].release(tmp_path)
+    later.change_data("0006_more", "0005_data")
+    later.migrates(production)
+    execute(production, "DELETE FROM remembered_migrations")
+    advice = releases["squashed"].stops(production)
+    execute(production, re.search("`(INSERT .*?)`", advice)[1])
+    assert "newer than this program" in releases["squashed"].migrates(production)

@@ -9,6 +9,7 @@ from sqlalchemy.exc import IntegrityError
 from tests.support.changing_shop import edit
 from tests.support.postgresql import connect
 from tests.support.table_shop import TableShop, catalogue
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = pytest.mark.slow
 NOTHING = "No migration is needed: the existing migrations match the classes.\n"
@@ -32,8 +33,8 @@ def on_mail(options: str = "") -> str:
 
 @pytest.fixture
 def shop(new_shop, tmp_path, sqlite_database, postgresql_database):
-    """Its migrations are written with the URL of SQLite, and applied to both databases."""
-    shop = TableShop(new_shop, tmp_path, sqlite_database, postgresql_database)
+    """Its migrations are written with the URL of PostgreSQL, and applied to both databases."""
+    shop = TableShop(new_shop, tmp_path, postgresql_database, sqlite_database)
     shop.settings["PYTHONWARNINGS"] = WARNINGS
     return shop
 
@@ -77,12 +78,11 @@ def test_the_advice_for_a_check_keeps_an_index_on_an_expression(shop):
     assert_refused(shop, "(1, 1, 'a'), (2, 1, 'A')")
 
 
-def test_an_index_that_only_sqlite_has_lost_is_created_only_there(shop):
+def test_an_index_that_only_sqlite_lacks_is_created_only_there(shop):
     begin(shop, items(on_mail("unique=True")))
-    shop.declare(items(on_mail("unique=True"), 'sa.UniqueConstraint("count")'))
-    for _ in ("a batch", "the index"):
-        shop.write_migration()
-        shop.migrate()
+    shop.write_by_hand('if op.get_context().dialect.name == "sqlite": op.drop_index("ix_mail")')
+    shop.write_migration()
+    shop.migrate()
     assert_refused(shop, "(1, 1, 'a'), (2, 2, 'A')")
 
 
@@ -92,7 +92,7 @@ def test_a_changed_condition_for_sqlite_is_named(shop):
     assert shop.new_migration() == NOTHING
     shop.declare(items(index(0)))
     said = shop.new_migration()
-    assert "the index ix_mail another `sqlite_where`" in said
+    assert "define the index ix_mail of items differently" in said
     shop.follow_advice(said)
     shop.migrate()
     assert_refused(shop, "(1, 1, 'a'), (2, 1, 'a')")
@@ -122,40 +122,35 @@ def test_constraints_made_by_hand_stay_and_count_if_they_are_declared(shop):
     assert shop.newest == newest
 
 
-@pytest.mark.parametrize(
-    ("query", "is_read"),
-    [
-        ('op.get_bind().execute(sa.text("SELECT 1")).all()', True),
-        ("sa.inspect(op.get_bind()).get_table_names()", False),
-        ('while op.get_bind().scalar(sa.text("SELECT 0")) != 0: pass', False),
-    ],
-    ids=["rows", "inspection", "loop"],
-)
-def test_what_follows_a_query_in_a_migration_needs_no_migration(shop, query, is_read):
+def test_what_follows_a_query_in_a_migration_is_seen(shop):
     begin(shop, items())
     shop.write_by_hand(
-        query,
+        "sa.inspect(op.get_bind()).get_table_names()",
+        'while op.get_bind().scalar(sa.text("SELECT 0")) != 0: pass',
         'with op.batch_alter_table("items") as batch_op:',
         '    batch_op.create_check_constraint("ck_items_count", "count > 0")',
     )
     shop.declare(items(CHECK))
-    said = shop.new_migration()
-    assert "No migration is needed" in said
-    assert ("a part of 0003_by_hand could not be read" in said) != is_read
-
-
-def test_a_migration_with_an_engine_of_its_own_does_not_change_the_database_again(shop):
-    url = shop.urls[1]
-    begin(shop, items())
-    shop.write_by_hand(
-        'if op.get_context().dialect.name == "postgresql":',
-        f"    with sa.create_engine({url!r}).begin() as own:",
-        '        own.execute(sa.text("INSERT INTO items DEFAULT VALUES"))',
-    )
-    shop.migrate()
     assert shop.new_migration() == NOTHING
-    with connect(url) as connection:
-        assert connection.scalar(text("SELECT count(*) FROM items")) == 1
+
+
+@pytest.mark.parametrize(
+    "removal",
+    [
+        "DROP INDEX ix_mail, ix_count",
+        "DO $$ BEGIN EXECUTE 'DROP INDEX ix_' || 'count'; DROP INDEX ix_mail; END $$",
+        "ALTER TABLE items DROP count, DROP mail, ADD count int, ADD mail text",
+        "CREATE TABLE other (LIKE items); DROP TABLE items; ALTER TABLE other RENAME TO items",
+    ],
+)
+def test_indexes_that_a_statement_removes_are_gone(shop, removal):
+    begin(shop, items(on_mail(), 'sa.Index("ix_count", "count")'))
+    shop.write_by_hand(
+        'if op.get_context().dialect.name == "postgresql":', f"    op.execute({removal!r})"
+    )
+    said = shop.new_migration()
+    assert "lack the index ix_mail" in said
+    assert "lack the index ix_count" in said
 
 
 def flag_index(condition: str) -> str:
@@ -205,7 +200,7 @@ def test_the_advice_runs_in_a_migration_that_has_only_steps(shop):
     shop.declare(items('sa.Column("size", sa.Text, nullable=False)', CHECK))
     shop.follow_advice(shop.new_migration())
     shop.migrate()
-    assert "ck_items_count" in catalogue(shop.urls[1])
+    assert "ck_items_count" in catalogue(shop.urls[0])
 
 
 def state(*members: str, column: str = "state") -> str:
@@ -220,33 +215,31 @@ def test_a_new_member_of_an_enum_is_named(shop):
     assert "`Choice`" in said
     shop.follow_advice(said)
     shop.migrate()
-    assert catalogue(shop.urls[1])["state"] == "NEW,OPEN,PAID,SENT,DONE,GONE"
+    assert catalogue(shop.urls[0])["state"] == "NEW,OPEN,PAID,SENT,DONE,GONE"
     assert shop.new_migration() == NOTHING
 
 
-def test_the_type_of_a_new_enum_column_is_named(shop):
+def test_a_new_column_or_table_gets_its_enum_type_without_a_server(shop):
     begin(shop, items())
-    shop.declare(items(state("OPEN", "DONE")))
-    said = shop.new_migration()
-    assert "seem to lack the enum type state" in said
-    assert "Next: complete the migration." in said
-    shop.prepend("".join(f"{line}\n" for line in said.splitlines() if "op." in line[:15]))
-    shop.migrate()
-    assert shop.new_migration() == NOTHING
-
-
-def test_a_second_table_with_an_enum_is_named(shop):
-    begin(shop, items(state("OPEN", "DONE")))
     key = 'sa.Column("id", sa.Integer, primary_key=True)'
     shelves = f'sa.Table("shelves", metadata, {key}, {state("OPEN", "DONE")})'
-    shop.declare(items(state("OPEN", "DONE")) + shelves)
-    said = shop.new_migration()
-    assert "creates the enum type state again" in said
-    assert "`Choice`" in said
-    advised = said.partition("` by `")[2].partition("`")[0]
-    edit(shop.newest, r"sa\.Enum\(.*?\)", advised)
-    shop.migrate()
+    for source in (items(state("OPEN", "DONE")), items(state("OPEN", "DONE")) + shelves):
+        shop.declare(source)
+        assert "to do" not in shop.new_migration(shop.urls[1])
+        shop.migrate()
     assert shop.new_migration() == NOTHING
+
+
+def test_without_a_server_it_says_what_was_not_compared(shop):
+    begin(shop, items(state("OPEN", "DONE")))
+    shop.declare(items(state("OPEN", "PAID", "DONE"), CHECK))
+    unreachable = f"postgresql+psycopg://127.0.0.1:{find_free_port()}/shop"
+    for url in (shop.urls[1], unreachable):
+        said = shop.new_migration(url)
+        assert "lack the constraint ck_items_count" in said
+        assert "What only PostgreSQL has was not compared" in said
+    shop.follow_advice(said)
+    assert shop.new_migration(unreachable).endswith("what could be compared needs none.\n")
 
 
 def test_the_decisions_of_a_migration_are_counted(shop):
@@ -336,7 +329,11 @@ def test_a_random_change_reaches_postgresql_or_is_named(
             shop.create_all(url)
             wanted = catalogue(url)
         differing = {name for name, _ in wanted.items() ^ catalogue(shop.urls[0]).items()}
-        unwritten = [line for line in said.splitlines() if line[:12].strip() in ("to do", "note")]
+        unwritten = [
+            line
+            for line in said.splitlines()
+            if line[:12].strip() in ("to do", "note") or "the enum type" in line
+        ]
         for name in differing:
             assert any(f" {name.split()[0]}" in line for line in unwritten), (name, said)
         assert bool(unwritten) == bool(differing), said
