@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import partial
 from threading import RLock
 from typing import Any
 
@@ -38,8 +39,17 @@ class _TypeRecordingCompiler(SQLiteTypeCompiler):
             return sql  # AUTOINCREMENT requires exactly this name.
         known_types = self.dialect.ischema_names  # type: ignore[attr-defined]  # SQLite has it
         name = f"T{len(known_types)}_{re.split(r'[^A-Za-z_]', sql)[0].upper()}"
-        known_types[name] = lambda: type_
+        known_types[name] = partial(_without_check, type_)
         return name
+
+
+def _without_check(column_type: ColumnType) -> ColumnType:
+    """Keep a batch from making the check of an enum again, which a reflected type never does."""
+    if not getattr(column_type, "create_constraint", False):
+        return column_type
+    plain: Any = column_type.copy()
+    plain.create_constraint = False
+    return plain  # type: ignore[no-any-return]  # `Any` only allows the assignment above
 
 
 @contextmanager

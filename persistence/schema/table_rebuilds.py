@@ -154,7 +154,7 @@ class RebuildKeeper:
     def _complete_table(self, old: str, new: sa.Table) -> None:
         sql = TableSql(self._connection, old)
         if "autoincrement" in sql.keywords:
-            new.kwargs.setdefault("sqlite_autoincrement", True)
+            new.dialect_options["sqlite"]["autoincrement"] = True
         if "conflict" in sql.keywords and "ON CONFLICT" not in self._compile(new):
             self._losses.append(f"the `ON CONFLICT` of {old}")
         checks = [each for each in new.constraints if isinstance(each, sa.CheckConstraint)]
