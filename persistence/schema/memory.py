@@ -32,6 +32,10 @@ _SQUASH_ADVICE = (
     " replaces, and the later ones higher numbers. If a file was deleted, or is on another"
     " branch, bring it back."
 )
+_ROLLBACK_ADVICE = (
+    "If this is a rollback, first run the newer release's `migrate`, which stores what the database"
+    " has had."
+)
 
 # Comments, and the function `downgrade`.
 _IGNORED_PATTERN = re.compile(r"^\s*#.*$|^def downgrade\(.*(?:\n(?!\S).*)*", re.MULTILINE)
@@ -130,10 +134,13 @@ def _require_evidence_in_tables(state: MigrationState, assumed: set[str]) -> Non
             evidence = f"Unless a newer release has dropped {name}, it has not had {revision}"
             raise _skipped_error(state, evidence)
     proven = {creators[name].revision for name in _names_in(state) if name in creators}
-    doubtful = assumed - proven - state.history.ancestors_of(proven)
+    history = state.history
+    # The database has had the first migration, or those that a squash has made it from.
+    later = {name for name in assumed if history.ancestors_of({name}) & history.project_revisions}
+    doubtful = later - proven - history.ancestors_of(proven)
     if doubtful:
         evidence = f"Nothing shows that it has had {', '.join(sorted(doubtful))}"
-        raise _skipped_error(state, evidence, _advise_on_remembering(state, doubtful))
+        raise _skipped_error(state, evidence, _ROLLBACK_ADVICE)
 
 
 def _names_in(state: MigrationState) -> set[str]:
@@ -148,22 +155,16 @@ def _inserted_error(
 ) -> UnsuitableDatabase:
     history = state.history
     later = min(name for name in stored & history.names if inserted & history.ancestors_of({name}))
+    table = qualify(remembered_migrations.name, state.connection.dialect)
+    rows = ", ".join(f"('{history.version_table}', '{name}')" for name in sorted(inserted))
+    insertion = f"INSERT INTO {table} VALUES {rows}"  # noqa: S608 - it is only printed
     return UnsuitableDatabase(
         f"The database has had {later}, but not {', '.join(sorted(inserted))}, which now comes"
         " before it, and would be skipped.",
         f"Move it to the end: give {later} its earlier `down_revision` again. Give the skipped"
         f" migration the number {history.next_name('')} in its `revision` and in the name of its"
-        " file, and let it follow the newest one. " + _advise_on_remembering(state, inserted),
-    )
-
-
-def _advise_on_remembering(state: MigrationState, revisions: set[str]) -> str:
-    table = qualify(remembered_migrations.name, state.connection.dialect)
-    rows = ", ".join(f"('{state.history.version_table}', '{name}')" for name in sorted(revisions))
-    insertion = f"INSERT INTO {table} VALUES {rows}"  # noqa: S608 - it is only printed
-    return (
-        f"If you know that the database has had it, as by an SQL script, run `{insertion}`, and let"
-        " this user read that table."
+        " file, and let it follow the newest one. If you know that the database has had it all the"
+        f" same, run `{insertion}`.",
     )
 
 

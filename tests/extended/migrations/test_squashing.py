@@ -280,6 +280,14 @@ def test_a_migration_that_a_merge_has_put_earlier_is_not_skipped(
     assert execute(production, "SELECT value FROM orders") == [("changed",)]
 
 
+def test_a_migration_that_was_applied_by_hand_can_be_recorded(releases, make_database, tmp_path):
+    production = make_database(releases["third"])
+    merged = releases["third"].release(tmp_path)
+    insert_before_size(merged, "0002_lower")
+    execute(production, re.search("`(INSERT .*?)`", merged.stops(production))[1])
+    assert "up to date" in merged.migrates(production)
+
+
 def test_a_migration_may_be_put_earlier_after_a_downgrade(releases, make_database, tmp_path):
     production = make_database(releases["third"])
     merged = releases["third"].release(tmp_path)
@@ -317,6 +325,6 @@ def test_a_rollback_works_without_a_memory(releases, make_database, tmp_path):
     later.change_data("0006_more", "0005_data")
     later.migrates(production)
     execute(production, "DELETE FROM remembered_migrations")
-    advice = releases["squashed"].stops(production)
-    execute(production, re.search("`(INSERT .*?)`", advice)[1])
+    assert "first run the newer release's `migrate`" in releases["squashed"].stops(production)
+    later.migrates(production)
     assert "newer than this program" in releases["squashed"].migrates(production)
