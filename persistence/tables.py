@@ -611,7 +611,7 @@ processes = sa.Table(
 )
 
 #: Each migration of a project that the database has had. By these rows, `migrate` tells a newer
-#: release from a squashed history. No row is ever deleted.
+#: release from a squashed history. Only a downgrade deletes a row.
 remembered_migrations = sa.Table(
     "remembered_migrations",
     metadata,

@@ -102,7 +102,7 @@ try:
             **alembic_comparison_options(),
             process_revision_directives=name_and_check_draft_migrations,
             output_buffer=script,
-            on_version_apply=(keeper.restore, write_revocation, remember_step),
+            on_version_apply=(keeper.finish, write_revocation, remember_step),
             transactional_ddl=True,  # SQLite can do it too, as our engine begins its transactions
             transaction_per_migration=True,
         )

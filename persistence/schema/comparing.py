@@ -1,8 +1,9 @@
 """The comparison of the program's tables with those that its migrations make."""
 
 import warnings
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import groupby
 from typing import Any
@@ -25,6 +26,7 @@ from persistence.schema.column_types import (
     column_types_differ,
     exact_number_format_of_type,
 )
+from persistence.schema.definitions import Definition, read_definitions
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.other_schemas import other_schemas
@@ -47,11 +49,13 @@ class SchemaComparison:
         unused_tables: The column names of each table that the program no longer has. No operation
             drops it, so the table of an aggregate stays if only its entry is deleted.
         parts: How the parts of value objects differ from the migrations' record.
+        definitions: The parts of the tables on SQLite, if the migrations run there.
     """
 
     operations: ops.UpgradeOps
     unused_tables: dict[str, set[str]]
     parts: PartsComparison
+    definitions: Sequence[Definition] = ()
 
 
 def compare_with_migrations(database: Database) -> SchemaComparison:
@@ -68,7 +72,9 @@ def compare_with_migrations(database: Database) -> SchemaComparison:
         with migrated_scratch_database() as scratch:
             comparison = _compare_tables_with_database(scratch)
             _add_expression_index_operations(comparison.operations, scratch)
-            return comparison
+            return replace(
+                comparison, definitions=read_definitions(scratch, histories()[-1].tables)
+            )
     except UnsuitableDatabase as error:
         if not database.is_postgresql:
             raise

@@ -38,6 +38,11 @@ class Definition(NamedTuple):
     text: str
 
     @property
+    def place(self) -> tuple[Kind, sa.Table, str | None]:
+        """All but the text, which each database prints in its own way."""
+        return self.kind, self.table, self.name
+
+    @property
     def is_primary_key(self) -> bool:
         return self.kind is Kind.CONSTRAINT and self.text.startswith("PRIMARY KEY")
 
@@ -61,7 +66,9 @@ _SELECT_ON_POSTGRESQL = sa.text(r"""
     UNION ALL
     SELECT 'default', attname,
         'IDENTITY ' || CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END
-    FROM columns WHERE attidentity <> ''
+        || ' START ' || seqstart || ' INCREMENT ' || seqincrement
+    FROM columns JOIN pg_sequence ON seqrelid = pg_get_serial_sequence(:table, attname)::regclass
+    WHERE attidentity <> ''
     UNION ALL
     SELECT 'constraint', conname, regexp_replace(pg_get_constraintdef(oid), ' NOT VALID$', '')
     FROM own JOIN pg_constraint ON conrelid = id WHERE contype IN ('c', 'f', 'p', 'u', 'x')

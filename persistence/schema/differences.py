@@ -12,7 +12,6 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from alembic.operations import Operations
 from alembic.runtime.migration import MigrationContext
-from sqlalchemy.sql.compiler import SQLCompiler
 
 from persistence.columns import metadata
 from persistence.config.masking import mask_secrets
@@ -34,7 +33,7 @@ _POSTGRESQL_PATTERN = re.compile(
     r"""
     \b(postgresql_\w+|deferrable|match)=
     | \b(ExcludeConstraint|Identity|Sequence|ENUM|DOMAIN)\( | \bEnum\((?![^)]*native_enum=False)
-    | \bdialect\b(?!\.name\ ==\ "sqlite"\s+else) | \bengine\.name\b
+    | \bdialect\b(?!\.name\ ==\ "sqlite"\s+else) | \.engine\b | get_bind\(\)\.name\b
     """,
     re.VERBOSE,
 )
@@ -82,7 +81,7 @@ def compare_definitions(database: Database, draft: str) -> Comparison:
     if database.is_postgresql:
         on_server = _try(_compare_on_postgresql, tables, draft, database)
     else:
-        on_server = Comparison(failure="DATABASE_URL names no server of it")
+        on_server = Comparison(failure="DATABASE_URL does not name a PostgreSQL server")
     if on_server.failure and on_sqlite.failure:
         return Comparison(
             failure=(
@@ -98,8 +97,8 @@ def compare_definitions(database: Database, draft: str) -> Comparison:
                 f" `postgresql_where`: {on_server.failure}."
             ),
         )
-    named = {each.part[:3] for each in on_server.differences}
-    further = [each for each in on_sqlite.differences if each.part[:3] not in named]
+    named = {each.part.place for each in on_server.differences}
+    further = [each for each in on_sqlite.differences if each.part.place not in named]
     return Comparison(
         on_server.differences + list(filter(_is_own_of_sqlite, further)), on_server.enums
     )
@@ -145,14 +144,20 @@ def _compare_on_sqlite(tables: list[sa.Table], draft: str) -> Comparison:
         _apply_draft(scratch, draft)
         made = read_definitions(scratch, tables)
         declared = _create_anew(scratch, tables)
-        # SQLite keeps the spelling that it gets, and a generated migration has one for both
-        # databases: `NOT paid` instead of `paid = 0`, and `now()`.
-        scratch.dialect.statement_compiler = SQLCompiler
-        scratch.dialect.supports_native_boolean = True
-        portable = _create_anew(scratch, tables)
-    return Comparison(
-        [each for each in _compare(declared, made) if not (each.new and each.old in portable)]
-    )
+        portable = _create_in_portable_spelling(scratch, tables)
+    differences = _compare(declared, made)
+    return Comparison([each for each in differences if not (each.new and each.old in portable)])
+
+
+def _create_in_portable_spelling(
+    scratch: sa.Connection, tables: list[sa.Table]
+) -> list[Definition]:
+    """Build the tables with conditions as a generated migration spells them for both databases.
+
+    It says `NOT paid`, where `create_all` says `paid = 0`, and SQLite keeps each spelling.
+    """
+    scratch.dialect.supports_native_boolean = True
+    return _create_anew(scratch, tables)
 
 
 def _compare_on_postgresql(tables: list[sa.Table], draft: str, database: Database) -> Comparison:
@@ -168,7 +173,7 @@ def _apply_draft(scratch: sa.Connection, draft: str) -> None:
     keeper = RebuildKeeper(scratch, is_new=True)
     with Operations.context(MigrationContext.configure(scratch)), keeper.watching():
         exec(f"{draft}\nupgrade()", {})  # noqa: S102 - we have just written it
-        keeper.restore()
+        keeper.finish()
 
 
 def _create_anew(scratch: sa.Connection, tables: list[sa.Table]) -> list[Definition]:

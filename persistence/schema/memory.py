@@ -64,7 +64,9 @@ def remember_applied(history: MigrationHistory, connection: sa.Connection) -> No
     heads = history.applied_heads(connection)
     applied = (heads | history.ancestors_of(heads)) & history.project_revisions
     stored = _read_stored(history, connection)
-    new = sorted(applied - stored - _find_inserted(history, stored, applied))
+    if heads <= history.names:
+        _forget(history, connection, (stored & history.names) - applied)
+    new = sorted(applied - stored - _find_inserted(history, connection, applied))
     if not new:
         return
     if not (_has_privilege(connection, "SELECT") and _has_privilege(connection, "INSERT")):
@@ -78,13 +80,37 @@ def remember_applied(history: MigrationHistory, connection: sa.Connection) -> No
     connection.execute(remembered_migrations.insert(), rows)
 
 
-def _find_inserted(history: MigrationHistory, stored: set[str], applied: set[str]) -> set[str]:
-    """Return the migrations that were put between two which the database had had already.
+def _forget(history: MigrationHistory, connection: sa.Connection, undone: set[str]) -> None:
+    """Delete the rows of migrations that a downgrade has undone."""
+    if undone and _has_privilege(connection, "DELETE"):
+        columns = remembered_migrations.c
+        is_undone = (columns.version_table == history.version_table) & columns.revision.in_(undone)
+        connection.execute(remembered_migrations.delete().where(is_undone))
 
-    Those before the first one that it has had are no such case: a squash has built that database.
-    """
+
+def _find_inserted(
+    history: MigrationHistory, connection: sa.Connection, applied: set[str]
+) -> set[str]:
+    """Return the migrations that were put before one which the database had had already."""
+    stored = _read_stored(history, connection)
     gaps = (history.ancestors_of(stored & applied) & history.project_revisions) - stored
-    return {name for name in gaps if not stored.isdisjoint(history.ancestors_of({name}))}
+    if not gaps:
+        return gaps
+    # A squash may have built the database. It then has the tables of what that has replaced.
+    proven = gaps & _find_proven(history, connection)
+    first = {name for name in gaps if stored.isdisjoint(history.ancestors_of({name}))}
+    squashed = proven | first if first & proven else proven
+    return gaps - squashed
+
+
+def _find_proven(history: MigrationHistory, connection: sa.Connection) -> set[str]:
+    """Return the migrations that have created a table or a column which the database has."""
+    absent = missing_tables_and_columns(connection, history.tables)
+    tables = [table for table in history.tables if table.name not in absent]
+    columns = {f"{table.name}.{column.name}" for table in tables for column in table.columns}
+    present = {table.name for table in tables} | columns.difference(absent)
+    creators = created_tables_and_columns(history.oldest_first)
+    return {creators[name].revision for name in present & creators.keys()}
 
 
 def _read_stored(history: MigrationHistory, connection: sa.Connection) -> set[str]:
@@ -111,9 +137,8 @@ def _read_certain(history: MigrationHistory, connection: sa.Connection) -> set[s
 
 def require_nothing_skipped(state: MigrationState) -> None:
     """Raise `UnsuitableDatabase` if a migration counts as applied against the evidence."""
-    stored = _read_stored(state.history, state.connection)
-    if inserted := _find_inserted(state.history, stored, state.applied):
-        raise _inserted_error(state, inserted, stored)
+    if inserted := _find_inserted(state.history, state.connection, state.applied):
+        raise _inserted_error(state, inserted)
     if not state.is_newer:
         return
     certain = _read_certain(state.history, state.connection)
@@ -133,8 +158,8 @@ def _require_evidence_in_tables(state: MigrationState, assumed: set[str]) -> Non
         if name in creators and (revision := creators[name].revision) in assumed:
             evidence = f"Unless a newer release has dropped {name}, it has not had {revision}"
             raise _skipped_error(state, evidence)
-    proven = {creators[name].revision for name in _names_in(state) if name in creators}
     history = state.history
+    proven = _find_proven(history, state.connection)
     # The database has had the first migration, or those that a squash has made it from.
     later = {name for name in assumed if history.ancestors_of({name}) & history.project_revisions}
     doubtful = later - proven - history.ancestors_of(proven)
@@ -143,17 +168,9 @@ def _require_evidence_in_tables(state: MigrationState, assumed: set[str]) -> Non
         raise _skipped_error(state, evidence, _ROLLBACK_ADVICE)
 
 
-def _names_in(state: MigrationState) -> set[str]:
-    """Return the tables and columns of the program that a newer database has."""
-    tables = [table for table in state.history.tables if table.name not in state.absent]
-    columns = {f"{table.name}.{column.name}" for table in tables for column in table.columns}
-    return {table.name for table in tables} | columns.difference(state.absent)
-
-
-def _inserted_error(
-    state: MigrationState, inserted: set[str], stored: set[str]
-) -> UnsuitableDatabase:
+def _inserted_error(state: MigrationState, inserted: set[str]) -> UnsuitableDatabase:
     history = state.history
+    stored = _read_stored(history, state.connection)
     later = min(name for name in stored & history.names if inserted & history.ancestors_of({name}))
     table = qualify(remembered_migrations.name, state.connection.dialect)
     rows = ", ".join(f"('{history.version_table}', '{name}')" for name in sorted(inserted))
@@ -161,10 +178,10 @@ def _inserted_error(
     return UnsuitableDatabase(
         f"The database has had {later}, but not {', '.join(sorted(inserted))}, which now comes"
         " before it, and would be skipped.",
-        f"Move it to the end: give {later} its earlier `down_revision` again. Give the skipped"
-        f" migration the number {history.next_name('')} in its `revision` and in the name of its"
-        " file, and let it follow the newest one. If you know that the database has had it all the"
-        f" same, run `{insertion}`.",
+        f"If a merge has put it there, move it to the end: give {later} its earlier `down_revision`"
+        f" again. Give the skipped migration the number {history.next_name('')} in its `revision`"
+        " and in the name of its file, and let it follow the newest one. If the database has had"
+        f" it all the same, as by a squash or by hand, run `{insertion}`.",
     )
 
 

@@ -308,7 +308,7 @@ def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
         environment.configure(
             connection=connection,
             version_table=state.history.version_table,
-            on_version_apply=keeper.restore,
+            on_version_apply=keeper.finish,
             transactional_ddl=True,  # also on SQLite, whose transactions our engine begins itself
         )
         with environment.begin_transaction():

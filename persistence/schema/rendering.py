@@ -118,6 +118,8 @@ def _render_item_with_text_of_type(
     kind: str, item: object, context: AutogenContext
 ) -> str | Literal[False]:
     """Render a column type or default as migration source, with `TextOf` for text columns."""
+    if isinstance(item, sa.DefaultClause) and isinstance(item.arg, sa.FunctionElement):
+        return f"sa.text({render_expression(item.arg)})"  # SQLite has no `now()`, for example.
     if isinstance(item, sa.Text) and (item.collation or item._variant_mapping):
         return False  # `TextOf` would drop these, and a text id needs its collation.
     if isinstance(item, sa.types.TypeEngine) and (content := content_kind_of_text_column(item)):
@@ -182,6 +184,20 @@ def _keep_spelling_of_sqlite(operation: ops.CreateIndexOp) -> None:
     condition = operation.kw.get("sqlite_where")
     if isinstance(condition, sa.ColumnElement):
         operation.kw["sqlite_where"] = sa.text(compile_condition(condition, "sqlite"))
+
+
+def render_expression(expression: sa.ClauseElement) -> str:
+    """Return Python code that gives an expression's SQL for the database of the migration."""
+    return render_for_each(
+        *(compile_condition(expression, name) for name in ("sqlite", "postgresql"))
+    )
+
+
+def render_for_each(on_sqlite: str, on_postgresql: str) -> str:
+    """Return Python code that gives the text for the database of the migration."""
+    if on_sqlite == on_postgresql:
+        return repr(on_sqlite)
+    return f'{on_sqlite!r} if op.get_context().dialect.name == "sqlite" else {on_postgresql!r}'
 
 
 def compile_condition(condition: sa.ClauseElement, dialect_name: str) -> str:

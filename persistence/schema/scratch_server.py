@@ -35,6 +35,14 @@ _SELECT_EXTENSIONS = sa.text("""
 # This role has rights only in the database at hand. So a migration cannot change what all
 # databases of the server share, such as roles and their settings.
 _ROLE = "pg_database_owner"
+_ROLE_CHANGE_PATTERN = re.compile(
+    r"""
+    \b(RE)?SET\s+((LOCAL|SESSION)\s+)*(ROLE|(SESSION_)?AUTHORIZATION)\b(?!\s*=)  # but no UPDATE
+    | (^|;)\s*SET\s+((LOCAL|SESSION)\s+)?(role|session_authorization)\b
+    | \bset_config\(\s*'(role|session_authorization)' | \bDISCARD\s+ALL\b
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
 _CREATION_PATTERN = re.compile(r"\bCREATE\s+(SCHEMA|EXTENSION)\s+(?!\s|IF\s)", re.IGNORECASE)
 
 
@@ -90,15 +98,23 @@ def _copy_surroundings(real: sa.Connection, copy: sa.Connection, own_schema: str
 
 
 def _migrate(connection: sa.Connection) -> None:
-    sa.event.listen(connection, "before_cursor_execute", _accept_existing, retval=True)
     search_path = connection.scalar(sa.select(sa.func.current_setting("search_path")))
     connection.exec_driver_sql(f"SET ROLE {_ROLE}")
+    sa.event.listen(connection, "before_cursor_execute", _refuse_change_of_role)
+    sa.event.listen(connection, "before_cursor_execute", _accept_existing, retval=True)
     hide_other_schemas(connection)
     connection.commit()
     apply_all_migrations(connection)
     # Unlike a migration, a declared table need not qualify the types of an extension.
     connection.execute(sa.select(sa.func.set_config("search_path", search_path, False)))
     connection.commit()
+
+
+def _refuse_change_of_role(
+    _connection: object, _cursor: object, statement: str, *_: object
+) -> None:
+    if _ROLE_CHANGE_PATTERN.search(statement):
+        raise RuntimeError("it changes its role, and could then change other databases")
 
 
 def _accept_existing(

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from itertools import groupby
+from itertools import groupby, islice
 from typing import NamedTuple
 
 import sqlalchemy as sa
@@ -16,6 +16,8 @@ TOKEN_PATTERN = re.compile(
 _PARAMETER_COLON_PATTERN = re.compile(r"(?<![:\w\\]):(?=\w)")
 _SYNONYMS = {"!=": "<>", "==": "=", "true": "1", "false": "0"}
 _CONSTRAINT_KEYWORDS = ("constraint", "primary", "unique", "check", "foreign")
+_OPTIONAL_WORDS = ("unique", "if", "not", "exists", "column")
+_SELECT_COLUMNS = sa.text("SELECT lower(name) FROM pragma_table_xinfo(:table)")
 _SELECT_TABLE = sa.text(
     "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = :table COLLATE NOCASE"
 )
@@ -30,14 +32,17 @@ class TableSql:
     """The parts of a `CREATE TABLE` that SQLite's pragmas do not tell.
 
     Attributes:
-        keywords: The words outside parentheses in its columns and constraints, in lower case.
+        has_autoincrement: Whether its key has `AUTOINCREMENT`.
+        unreflected_clauses: The other clauses that SQLAlchemy's reflection overlooks, each with the
+            first word of its column or constraint.
         checks: Its checks, also those inside a column.
         collations: The collation of each column that names one.
         formulas: The expression of each generated column.
     """
 
     def __init__(self, connection: sa.Connection, table: str) -> None:
-        self.keywords: set[str] = set()
+        self.has_autoincrement = False
+        self.unreflected_clauses: list[tuple[str, str]] = []
         self.checks: list[Check] = []
         self.collations: dict[str, str] = {}
         self.formulas: dict[str, str] = {}
@@ -51,7 +56,7 @@ class TableSql:
         column = unquote(pieces[0])
         words = [piece.lower() for piece in pieces]
         first = 0 if words[0] in _CONSTRAINT_KEYWORDS else 1
-        self.keywords.update(words[first:])
+        self.has_autoincrement |= "autoincrement" in words[first:]
         for index in range(first, len(pieces) - 1):
             argument = pieces[index + 1]
             if words[index] == "check":
@@ -62,6 +67,14 @@ class TableSql:
                 self.collations[column] = unquote(argument)
             elif words[index] == "as":
                 self.formulas[column] = argument[1:-1]
+            elif words[index] == "on" and (first or words[index + 1] == "conflict"):
+                self.unreflected_clauses.append((f"ON {argument.upper()}", column))
+            elif (
+                words[index] in ("unique", "key")
+                and argument.startswith("(")
+                and "collate" in names_in(argument)
+            ):
+                self.unreflected_clauses.append(("COLLATE", column))
 
 
 def split(sql: str) -> Iterator[str]:
@@ -75,6 +88,22 @@ def split(sql: str) -> Iterator[str]:
         depth += {"(": 1, ")": -1}.get(token[0], 0)
         if depth == 0:
             yield sql[start : token.end()]
+
+
+def leading_words(statement: str, count: int = 8) -> list[str]:
+    """Return the first tokens of a statement in lower case, without those that are optional."""
+    words = (unquote(piece).lower() for piece in islice(split(statement), count))
+    return [word for word in words if word not in _OPTIONAL_WORDS]
+
+
+def names_in(sql: str) -> set[str]:
+    """Return the tokens of SQL in lower case, without its strings."""
+    return {unquote(token).lower() for token in TOKEN_PATTERN.findall(sql) if token[0] != "'"}
+
+
+def column_names(connection: sa.Connection, table: str) -> set[str]:
+    """Return the names of a table's columns, in lower case."""
+    return set(connection.scalars(_SELECT_COLUMNS, {"table": table}))
 
 
 def normalize(sql: str) -> str:

@@ -15,9 +15,10 @@ from persistence.schema.definitions import Definition, Kind
 from persistence.schema.differences import Comparison, Difference
 from persistence.schema.enum_types import EnumChanges, Labels
 from persistence.schema.rendering import (
-    compile_condition,
     render_alembic_operations,
     render_column_type,
+    render_expression,
+    render_for_each,
 )
 from persistence.schema.sqlite_sql import escape_colons
 from persistence.table_derivation import VERSION_CHECK_NAME
@@ -58,16 +59,27 @@ def describe_enum_changes(changes: EnumChanges) -> Unwritten | None:
     if changes.additions:
         lines.append("    with op.get_context().autocommit_block():")
         lines += [f"        {_render_execution(each)}" for each in changes.additions]
-    types = ", and ".join(f"the enum type {name}" for name in sorted(changes.names))
-    sentence = f"The migrations lack {types}, or some labels. {_CHOICE_ADVICE}"
+    types = ", ".join(sorted(changes.names))
+    sentence = f"The migrations lack labels of the enum type {types}. {_CHOICE_ADVICE}"
     return Unwritten(sentence, lines, needs_migration=True)
 
 
-def with_import_of_steps(difference: Unwritten) -> Unwritten:
-    """Add the import that its lines need in an empty migration."""
-    if not any("steps." in line for line in difference.lines):
-        return difference
-    return replace(difference, lines=["from persistence import steps", *difference.lines])
+def with_import_of_steps(differences: list[Unwritten]) -> list[Unwritten]:
+    """Add the import that an empty migration lacks, before the first line that needs it."""
+    for index, each in enumerate(differences):
+        if any("steps." in line for line in each.lines):
+            completed = replace(each, lines=["from persistence import steps", *each.lines])
+            return [*differences[:index], completed, *differences[index + 1 :]]
+    return differences
+
+
+def render_removal(part: Definition) -> list[str]:
+    """Return the lines that remove a part which keeps a column from being dropped."""
+    lines = _RENDERERS[part.kind](Difference(None, part))
+    if part.kind is Kind.FORMULA or not lines:
+        return lines
+    # PostgreSQL drops a check or an index with its column.
+    return ['if op.get_context().dialect.name == "sqlite":', *(f"    {line}" for line in lines)]
 
 
 def _position(difference: Difference) -> tuple[Any, ...]:
@@ -86,6 +98,8 @@ def _describe(difference: Difference) -> Unwritten:
         sentence = f"The migrations make {title}, which no table declares: {difference.part.text}."
         return Unwritten(sentence, lines, needs_migration=is_wrong)
     sentence = f"The migrations seem to lack {title}."
+    if new.kind is Kind.FORMULA:
+        sentence += " These lines replace all values of the column."
     if old:
         sentence = f"The migrations seem to define {title} differently: {old.text}."
     # The project has not asked for the check of a derived table, and works without it.
@@ -112,9 +126,9 @@ def _render_formula(difference: Difference) -> list[str]:
     if column is None or column.table.schema:
         return []
     formula = "None"
-    if computed := column.computed:
+    if difference.new and (computed := column.computed):
         storage = "" if computed.persisted is None else f", persisted={computed.persisted}"
-        formula = f"sa.Computed({_render_expression(computed.sqltext)}{storage})"
+        formula = f"sa.Computed({render_expression(computed.sqltext)}{storage})"
     return [f"steps.set_formula({column.table.name!r}, {str(column.name)!r}, {formula})"]
 
 
@@ -134,7 +148,7 @@ def _render_default(difference: Difference) -> list[str]:
     if difference.new:
         compilers = (each.ddl_compiler(each, None) for each in (_SQLITE, _POSTGRESQL))
         texts = (escape_colons(each.get_column_default_string(column)) for each in compilers)
-        default = f"sa.text({_render_for_each(*texts)})"
+        default = f"sa.text({render_for_each(*texts)})"
     call = f"alter_column({str(column.name)!r}, server_default={default})"
     return _render_batch(column.table, call)
 
@@ -154,7 +168,7 @@ def _render_constraint(difference: Difference) -> list[str]:
         calls.append(f"drop_constraint({_render_name(namesake, old)})")
     name = _render_name(declared, part)
     if isinstance(declared, sa.CheckConstraint):
-        calls.append(f"create_check_constraint({name}, {_render_expression(declared.sqltext)})")
+        calls.append(f"create_check_constraint({name}, {render_expression(declared.sqltext)})")
     elif isinstance(declared, sa.PrimaryKeyConstraint):
         calls.append(f"create_primary_key({name}, {[str(each.name) for each in declared]!r})")
     return _render_batch(part.table, *calls)
@@ -221,18 +235,6 @@ def _render_name(declared: Any, part: Definition) -> str:
     """Render a name whole. `op.f` keeps the naming convention from adding to it."""
     name = declared.name if declared is not None and isinstance(declared.name, conv) else part.name
     return f"op.f({str(name)!r})"
-
-
-def _render_expression(expression: sa.ClauseElement) -> str:
-    return _render_for_each(
-        *(compile_condition(expression, each.name) for each in (_SQLITE, _POSTGRESQL))
-    )
-
-
-def _render_for_each(on_sqlite: str, on_postgresql: str) -> str:
-    if on_sqlite == on_postgresql:
-        return repr(on_sqlite)
-    return f'{on_sqlite!r} if op.get_context().dialect.name == "sqlite" else {on_postgresql!r}'
 
 
 def _render_batch(table: sa.Table, *calls: str) -> list[str]:

@@ -18,6 +18,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_comparison_options as comparison
 from persistence.schema.comparing import compare_with_migrations
+from persistence.schema.definitions import Definition, Kind
 from persistence.schema.differences import compare_definitions
 from persistence.schema.history import (
     MIGRATIONS_FOLDER,
@@ -39,9 +40,11 @@ from persistence.schema.rendering import (
     render_item,
 )
 from persistence.schema.scratch import refusing_connections_of_migrations
+from persistence.schema.sqlite_sql import names_in
 from persistence.schema.unwritten import (
     describe_differences,
     describe_enum_changes,
+    render_removal,
     with_import_of_steps,
 )
 
@@ -88,18 +91,22 @@ class SchemaDifferences:
             self.steps += parts.differences
             self._record = parts.record
             self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison, parts)
+            obstacles = _find_users_of_dropped_columns(comparison.definitions, operations)
+            self._upgrade[:0] = [line for each in obstacles for line in render_removal(each)]
             remainder = compare_definitions(database, _source_without_stops(self._upgrade))
         self.decision_count = len(list(filter(_DECISION_PATTERN.search, self._upgrade)))
         self.failure = remainder.failure
         self.unwritten = describe_differences(remainder)
         enum_change = describe_enum_changes(remainder.enums)
         if enum_change and self.steps:  # The other steps may need its types and labels.
-            self.steps.append(enum_change.sentence)
+            self.steps += [
+                f"add labels to the enum type {name}" for name in sorted(remainder.enums.names)
+            ]
             self._upgrade = enum_change.lines + self._upgrade
         elif enum_change:
             self.unwritten.insert(0, enum_change)
         if not self.steps:
-            self.unwritten = [with_import_of_steps(each) for each in self.unwritten]
+            self.unwritten = with_import_of_steps(self.unwritten)
 
     def migration(self, text: str) -> dict[str, str]:
         """Return the path and source code of a migration that makes the schema match the code."""
@@ -128,6 +135,22 @@ def _spare_existing_objects(operations: ops.UpgradeOps) -> None:
                 raise other_schema_error(f"{operation.schema}.{operation.table_name}")
         elif isinstance(operation, ops.CreateIndexOp) and operation.index_name in words - dropped:
             operation.if_not_exists = True
+
+
+def _find_users_of_dropped_columns(
+    parts: Sequence[Definition], operations: list[Any]
+) -> list[Definition]:
+    """Return the checks, formulas and indexes that name a column which these operations drop."""
+    drops = [each for each in operations if isinstance(each, ops.DropColumnOp)]
+    dropped_indexes = {each.index_name for each in operations if isinstance(each, ops.DropIndexOp)}
+    users = []
+    for part in parts:
+        columns = {each.column_name.lower() for each in drops if each.table_name == part.table.name}
+        is_condition = part.kind is Kind.FORMULA or part.text.startswith("CHECK")
+        is_left_index = part.kind is Kind.INDEX and part.name not in dropped_indexes
+        if (is_condition or is_left_index) and columns & names_in(part.text):
+            users.append(part)
+    return users
 
 
 def _source_without_stops(upgrade: list[str]) -> str:

@@ -20,7 +20,7 @@ NAMES = {
     " ValueObject metadata steps",
     "persistence.steps": "MigrationStopped SqlDefault TextOf change_number convert_column"
     " fill_column fill_with_class_default remove_part rename_aggregate"
-    " rename_part rewrite_json set_nullable stop_if_part stop_if_rows"
+    " rename_part rewrite_json set_enum_labels set_formula set_nullable stop_if_part stop_if_rows"
     " stop_if_values stop_until_chosen",
     "worker": "NO_ID Aggregate AsyncTaskHandler Client ClientClosed Component"
     " Envelope Outcome QueueMissing Rate RawMessage RemoteCommand Result"

@@ -45,7 +45,8 @@ def test_migrations_that_commit_or_name_a_schema_change_only_the_copy(shop):
         "INSERT INTO public.items DEFAULT VALUES",
         "CREATE SCHEMA reports",
         "CREATE EXTENSION pg_trgm",
-        "CREATE TABLE reports.names (name citext)",
+        "CREATE TABLE reports.names (name citext, role text)",
+        "UPDATE reports.names SET role = 'guest'",
         "COMMIT",
     )
     assert shop.new_migration() == NOTHING
@@ -59,6 +60,8 @@ def test_migrations_that_commit_or_name_a_schema_change_only_the_copy(shop):
     "statement",
     [
         "CREATE ROLE made_by_a_migration",
+        "RESET ROLE; CREATE ROLE made_by_a_migration",
+        "DO $$ BEGIN set local role none; CREATE ROLE made_by_a_migration; END $$",
         "ALTER DATABASE \"{name}\" SET work_mem = '77MB'",
         "ALTER ROLE SESSION_USER SET work_mem = '77MB'",
     ],

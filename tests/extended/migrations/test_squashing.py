@@ -267,7 +267,7 @@ def test_a_migration_that_a_merge_has_put_earlier_is_not_skipped(
     for _ in ("at first", "after Alembic has gone on"):
         said = merged.stops(production)
         assert "has had 0003_size, but not 0002_lower" in said
-        assert "Move it to the end" in said
+        assert "move it to the end" in said
         (merged.migrations / "0004_more.py").write_text(
             'revision, down_revision = "0004_more", "0003_size"\ndef upgrade(): pass\n'
         )
@@ -286,6 +286,33 @@ def test_a_migration_that_was_applied_by_hand_can_be_recorded(releases, make_dat
     insert_before_size(merged, "0002_lower")
     execute(production, re.search("`(INSERT .*?)`", merged.stops(production))[1])
     assert "up to date" in merged.migrates(production)
+
+
+def test_a_migration_that_was_undone_or_is_put_first_is_not_skipped(
+    releases, make_database, tmp_path
+):
+    project = releases["first"].release(tmp_path)
+    project.change_data("0002_lower", "0001_order")
+    production = make_database(project)
+    project.run(production, "alembic", "downgrade", "0001_order")
+    releases["third"].migrates(production)
+    (tmp_path / "merged").mkdir()
+    merged = releases["third"].release(tmp_path / "merged")
+    insert_before_size(merged, "0002_lower")
+    assert "but not 0002_lower" in merged.stops(production)
+
+    merged.change_data("0000_first", None)
+    edit(
+        merged.migrations / "0001_order.py", "down_revision = None", 'down_revision = "0000_first"'
+    )
+    assert "but not 0000_first, 0002_lower" in merged.stops(production)
+
+
+def test_a_rollback_across_a_squash_of_the_last_migrations(releases, make_database, tmp_path):
+    squashed = releases["first"].release(tmp_path)
+    squashed.add("both", COLOUR, SIZE)
+    squashed.rename("0002_both", "0003_size")
+    assert "up to date" in releases["third"].migrates(make_database(squashed))
 
 
 def test_a_migration_may_be_put_earlier_after_a_downgrade(releases, make_database, tmp_path):

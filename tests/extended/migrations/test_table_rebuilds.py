@@ -101,3 +101,52 @@ def test_what_cannot_be_kept_stops_the_migration_unless_the_database_is_new(shop
         "".join(f"    {line}\n" for line in execution("DROP TRIGGER noted", "DROP INDEX ix_lower"))
     )
     shop.migrate()
+
+
+def test_a_trigger_and_an_index_serve_the_rest_of_the_migration(shop):
+    shop.write_by_hand(
+        BATCH,
+        UNIQUE,
+        BATCH.replace("items", "log"),
+        "    pass",
+        'op.rename_table("items", "goods")',
+        *execution("INSERT INTO goods (mail) VALUES ('a')"),
+    )
+    shop.migrate()
+    assert ("a",) in query(shop.urls[0], "SELECT mail FROM log")
+    with pytest.raises(sqlite3.IntegrityError):
+        query(shop.urls[0], "INSERT INTO goods (mail) VALUES ('A')")
+
+
+@pytest.mark.parametrize(
+    ("statements", "logged"),
+    [
+        (["ALTER TABLE items DROP COLUMN mail"], []),
+        (["DROP TABLE log", "CREATE TABLE log (other TEXT, more TEXT)"], []),
+        ([TRIGGER.replace("noted", "noted_anew")], [(1,)]),
+    ],
+    ids=["column", "table", "other name"],
+)
+def test_a_migration_that_relies_on_a_loss_builds_a_new_database(
+    shop, tmp_path, statements, logged
+):
+    shop.write_by_hand(*execution("DELETE FROM log"), BATCH, UNIQUE, *execution(*statements))
+    assert "would lose" in shop.refusal(shop.urls[0], "shop", "migrate")
+    new = f"sqlite:///{tmp_path}/new.db"
+    shop.run(new, "shop", "migrate")
+    query(new, "INSERT INTO items DEFAULT VALUES")
+    assert query(new, "SELECT 1 FROM log") == logged
+
+
+@pytest.mark.parametrize(
+    "part",
+    [
+        "a INT REFERENCES items (id) ON DELETE CASCADE",
+        "a TEXT, UNIQUE (a COLLATE NOCASE)",
+        "a TEXT UNIQUE ON CONFLICT IGNORE",
+    ],
+)
+def test_a_clause_that_reflection_overlooks_stops_the_migration(shop, part):
+    creation = execution(f"CREATE TABLE notes ({part})")
+    shop.write_by_hand(*creation, BATCH.replace("items", "notes"), "    pass")
+    assert "would lose a clause" in shop.refusal(shop.urls[0], "shop", "migrate")

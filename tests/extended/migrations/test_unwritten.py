@@ -343,3 +343,18 @@ def test_a_random_change_reaches_postgresql_or_is_named(
         shop.follow_advice(shop.new_migration())
         shop.migrate()
         assert "to do" not in shop.new_migration()
+
+
+@pytest.mark.parametrize("url_index", [0, 1], ids=["postgresql", "sqlite"])
+def test_a_column_can_be_dropped_that_a_check_a_formula_and_an_index_have_named(shop, url_index):
+    parts = (
+        'sa.CheckConstraint("count < spare", name="count")',
+        'sa.Column("sum", sa.Integer, sa.Computed("count + spare", persisted=True))',
+        'sa.Index("ix_abs", sa.text("abs(spare)"))',
+    )
+    begin(shop, items('sa.Column("spare", sa.Integer)', *parts))
+    shop.declare(items(*parts).replace("spare", "id"))
+    shop.follow_advice(shop.new_migration(shop.urls[url_index]))
+    shop.migrate()
+    assert shop.new_migration() == NOTHING
+    assert_refused(shop, "(1, 1, 'a')")
