@@ -4,8 +4,10 @@ A migration may have been written when they were lost: it creates them again, or
 need. So each restored one has a mark in its SQL, and gives way to such a statement.
 """
 
+from collections.abc import Sequence
+from contextlib import closing
 from itertools import takewhile
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
@@ -22,12 +24,18 @@ _SELECT_UNREFLECTED = sa.text("""
         WHERE own.type = 'index' AND key AND (cid = -2 OR "desc" OR own.sql LIKE '%collate%')
     ))
 """)
-_SELECT_MARKED = sa.text("""
-    SELECT type, lower(name) AS name, lower(tbl_name) AS "table", sql FROM sqlite_master
-    WHERE instr(sql, :mark)
-""").bindparams(mark=_MARK)
+_SELECT_MARKED = (
+    "SELECT type, lower(name), lower(tbl_name), sql FROM sqlite_master WHERE instr(sql, ?)"
+)
 _EXISTS = sa.text("SELECT 1 FROM sqlite_master WHERE type = :type AND name = :name COLLATE NOCASE")
 _SELECT_KEYS = sa.text("SELECT name FROM pragma_index_info(:name) ORDER BY seqno")
+
+
+class _Marked(NamedTuple):
+    type: str
+    name: str
+    table: str
+    sql: str
 
 
 class _Attachment(NamedTuple):
@@ -65,7 +73,7 @@ class Attachments:
         for type_, name, sql in self._connection.execute(
             _SELECT_UNREFLECTED, {"table": table}
         ).all():
-            keys = self._keys_of(name) if type_ == "index" else [None]
+            keys: list[str | None] = self._keys_of(name) if type_ == "index" else [None]
             attachment = _Attachment(type_, name, table.lower(), sql, columns & names_in(sql), keys)
             # PostgreSQL, too, drops an index with its column.
             if type_ == "trigger" or dropped_columns.isdisjoint(attachment.columns):
@@ -151,12 +159,14 @@ class Attachments:
         quoted = self._connection.dialect.identifier_preparer.quote_identifier(name)
         self._run(f"DROP {type_} IF EXISTS {quoted}")
 
-    def _run(self, sql: str) -> None:
-        # On the driver's connection, so that it does not count as a statement of the migration.
-        self._connection.connection.cursor().execute(sql)
+    def _read_marked(self) -> list[_Marked]:
+        return [_Marked(*row) for row in self._run(_SELECT_MARKED, _MARK)]
 
-    def _read_marked(self) -> list[sa.Row[*tuple[str, ...]]]:
-        return list(self._connection.execute(_SELECT_MARKED))
+    def _run(self, sql: str, *parameters: str) -> Sequence[Any]:
+        """Run SQL by the driver, so that it does not count as a statement of the migration."""
+        with closing(self._connection.connection.cursor()) as cursor:
+            cursor.execute(sql, parameters)
+            return cursor.fetchall()
 
     def _keys_of(self, index: str) -> list[str | None]:
         return list(self._connection.scalars(_SELECT_KEYS, {"name": index}))

@@ -21,6 +21,8 @@ DATA_MIGRATION = """from alembic import op
 revision, down_revision = {name!r}, {after!r}
 def upgrade():
     op.execute("UPDATE orders SET value = 'changed'")
+def downgrade():
+    pass
 """
 START = """
 from worker.runtime.health import require_schema
