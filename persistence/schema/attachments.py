@@ -11,7 +11,13 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.schema.sqlite_sql import TOKEN_PATTERN, column_names, leading_words, names_in
+from persistence.schema.sqlite_sql import (
+    TOKEN_PATTERN,
+    column_names,
+    leading_words,
+    names_in,
+    operands_in,
+)
 
 _MARK = "/* restored after a batch */"
 _EVENTS = {"before", "after", "insert", "update", "delete"}
@@ -65,6 +71,7 @@ class Attachments:
         self._connection = connection
         self._dropped: list[_Attachment] = []
         self._restored: list[_Attachment] = []
+        self._changes_at_restore: dict[str, int] = {}  # the connection's count, by their names
         self._losses: list[str] = []
 
     def note(self, table: str, dropped_columns: set[str]) -> None:
@@ -74,7 +81,9 @@ class Attachments:
             _SELECT_UNREFLECTED, {"table": table}
         ).all():
             keys: list[str | None] = self._keys_of(name) if type_ == "index" else [None]
-            attachment = _Attachment(type_, name, table.lower(), sql, columns & names_in(sql), keys)
+            attachment = _Attachment(
+                type_, name, table.lower(), sql, columns & operands_in(sql), keys
+            )
             # PostgreSQL, too, drops an index with its column.
             if type_ == "trigger" or dropped_columns.isdisjoint(attachment.columns):
                 self._dropped.append(attachment)
@@ -110,7 +119,7 @@ class Attachments:
                         self._lose(marked.type, marked.name, f"which names {table}")
             case ["alter", "table", table, "drop", column, *_]:
                 for marked in self._read_marked():
-                    if marked.table == table and column in names_in(marked.sql):
+                    if marked.table == table and column in operands_in(marked.sql):
                         self._lose(marked.type, marked.name, f"which names {table}.{column}")
 
     def finish(self) -> list[str]:
@@ -121,12 +130,16 @@ class Attachments:
             missing = min(each.columns - column_names(self._connection, each.table))
             losses.append(f"the {each.type} {each.name}, which names {each.table}.{missing}")
         self._dropped, self._restored, self._losses = [], [], []
+        self._changes_at_restore.clear()
         return losses
 
     def _give_way_to_successor(self, type_: str, name: str, statement: str) -> None:
         marked_names = {each.name for each in self._read_marked() if each.type == type_}
         if name in marked_names:
             self._drop(type_, name)
+            changes = self._changes_at_restore.get(name)
+            if type_ == "trigger" and changes is not None and changes != self._count_changes():
+                self._losses.append(f"the pause of the trigger {name} while it changes rows")
             return
         for old in self._restored:
             is_rival = type_ == old.type == "trigger" and _occasion(old.sql) == _occasion(statement)
@@ -150,6 +163,10 @@ class Attachments:
             sql = f"{sql[: on.start()]}{_MARK} {sql[on.start() :]}"
         self._run(sql)
         self._restored.append(old)
+        self._changes_at_restore[old.name] = self._count_changes()
+
+    def _count_changes(self) -> int:
+        return int(self._run("SELECT total_changes()")[0][0])
 
     def _lose(self, type_: str, name: str, reason: str) -> None:
         self._drop(type_, name)

@@ -7,6 +7,7 @@ And Alembic takes all ancestors of a revision as applied, also one that a merge 
 
 import logging
 import re
+from collections import Counter
 from pathlib import Path
 
 import sqlalchemy as sa
@@ -104,13 +105,15 @@ def _find_inserted(
 
 
 def _find_proven(history: MigrationHistory, connection: sa.Connection) -> set[str]:
-    """Return the migrations that have created a table or a column which the database has."""
+    """Return the migrations that alone create a table or a column which the database has."""
     absent = missing_tables_and_columns(connection, history.tables)
     tables = [table for table in history.tables if table.name not in absent]
     columns = {f"{table.name}.{column.name}" for table in tables for column in table.columns}
     present = {table.name for table in tables} | columns.difference(absent)
-    creators = created_tables_and_columns(history.oldest_first)
-    return {creators[name].revision for name in present & creators.keys()}
+    created = {each.revision: created_tables_and_columns([each]) for each in history.oldest_first}
+    counts = Counter(name for names in created.values() for name in names)
+    created_once = {name for name in present if counts[name] == 1}
+    return {revision for revision, names in created.items() if not created_once.isdisjoint(names)}
 
 
 def _read_stored(history: MigrationHistory, connection: sa.Connection) -> set[str]:

@@ -78,8 +78,8 @@ _SELECT_BLOCKING_SESSIONS = text("""
 
 # Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
 _RISKY_MIGRATION_STEP_PATTERN = re.compile(
-    r"\b(drop_\w+|alter_column|rename_table|execute(?!\(\W*CREATE ))\(|: choose it\."
-    r"|\bget_bind\((?!\),\s*checkfirst=True)"
+    r"\b(drop_\w+|alter_column|rename_table|get_bind)\(|: choose it\."
+    r"|\bexecute\((?!\W*(DO \$do\$ BEGIN )?CREATE )"
     r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
 )
 

@@ -30,6 +30,7 @@ from persistence.schema.sqlite_sql import escape_colons
 
 AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
 
+IF_POSTGRESQL = 'if op.get_context().dialect.name == "postgresql":'
 _COMMENT_WIDTH = 92
 _POSTGRESQL_TYPES_WITH_INNER_TYPE = (postgresql.ARRAY, postgresql.HSTORE, postgresql.JSON)
 
@@ -150,9 +151,9 @@ def render_alembic_operations(operations: AlembicOperations) -> list[str]:
         migration_context=MigrationContext.configure(dialect=_PortableDialect()),
     )
     lines = (line.removeprefix("    ") for line in code.splitlines())
-    creations = [
-        f"{each}.create(op.get_bind(), checkfirst=True)" for each in dict.fromkeys(enum_types)
-    ]
+    creations = [f"    op.execute({escape_colons(each)!r})" for each in dict.fromkeys(enum_types)]
+    if creations:
+        creations.insert(0, IF_POSTGRESQL)
     return creations + [line for line in lines if not line.startswith("# ###")]
 
 
@@ -164,7 +165,9 @@ def _render_item_and_note_enum_type(
         return _render_item_with_text_of_type(kind, item, context)
     schema = f", schema={item.schema!r}" if item.schema else ""
     arguments = f"{', '.join(map(repr, item.enums))}, name={str(item.name)!r}{schema}"
-    enum_types.append(f"postgresql.ENUM({arguments})")
+    enum = postgresql.ENUM(*item.enums, name=item.name, schema=item.schema)
+    creation = postgresql.CreateEnumType(enum).compile(dialect=_dialect_named("postgresql"))
+    enum_types.append(f"DO $do$ BEGIN {creation}; EXCEPTION WHEN duplicate_object THEN END $do$")
     check = ", create_constraint=True" if item.create_constraint else ""
     on_postgresql = f"postgresql.ENUM({arguments}, create_type=False)"
     return f'sa.Enum({arguments}{check}).with_variant({on_postgresql}, "postgresql")'
@@ -202,11 +205,16 @@ def render_for_each(on_sqlite: str, on_postgresql: str) -> str:
 
 def compile_condition(condition: sa.ClauseElement, dialect_name: str) -> str:
     """Return the SQL of a check's or an index's condition, escaped for `sa.text`."""
-    dialect = MigrationContext.configure(
-        dialect_name=dialect_name, dialect_opts={"paramstyle": "named"}
-    ).dialect
+    dialect = _dialect_named(dialect_name)
     options = {"include_table": False, "literal_binds": True}
     return escape_colons(str(condition.compile(dialect=dialect, compile_kwargs=options)))
+
+
+def _dialect_named(name: str) -> sa.Dialect:
+    """Return a dialect that does not double percent signs."""
+    return MigrationContext.configure(
+        dialect_name=name, dialect_opts={"paramstyle": "named"}
+    ).dialect
 
 
 def format_comment_lines(text: str, *code: str) -> list[str]:

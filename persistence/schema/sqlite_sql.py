@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from itertools import groupby, islice
+from itertools import groupby, islice, pairwise
 from typing import NamedTuple
 
 import sqlalchemy as sa
@@ -99,6 +99,18 @@ def leading_words(statement: str, count: int = 8) -> list[str]:
 def names_in(sql: str) -> set[str]:
     """Return the tokens of SQL in lower case, without its strings."""
     return {unquote(token).lower() for token in TOKEN_PATTERN.findall(sql) if token[0] != "'"}
+
+
+def operands_in(sql: str) -> set[str]:
+    """Return those of `names_in` that may be columns: a function's name is none."""
+    tokens = [*TOKEN_PATTERN.findall(sql), ""]
+    return names_in(
+        " ".join(
+            token
+            for token, following in pairwise(tokens)
+            if following != "(" and not token.startswith("--")
+        )
+    )
 
 
 def column_names(connection: sa.Connection, table: str) -> set[str]:

@@ -21,8 +21,8 @@ from persistence.schema.sqlite_sql import (
     column_names,
     escape_colons,
     leading_words,
-    names_in,
     normalize,
+    operands_in,
     unquote,
 )
 from persistence.schema.steps.rows import MigrationStopped
@@ -160,7 +160,7 @@ class RebuildKeeper:
             kept = conditions.get(normalize(condition))
             if kept is not None:
                 kept.sqltext = sa.text(escape_colons(condition))
-            elif name is None and dropped_columns.isdisjoint(names_in(condition)):
+            elif name is None and dropped_columns.isdisjoint(operands_in(condition)):
                 renamed = _rename_columns(condition, new_names)
                 new.append_constraint(sa.CheckConstraint(escape_colons(renamed)))
 
@@ -190,6 +190,7 @@ def _rename_columns(sql: str, new_names: dict[str, str]) -> str:
     def rename(token: re.Match[str]) -> str:
         old = unquote(token[0]).lower()
         new = new_names.get(old, old)
-        return token[0] if new.lower() == old or token[0].startswith("'") else f'"{new}"'
+        is_other = token[0].startswith("'") or sql[token.end() :].lstrip().startswith("(")
+        return token[0] if is_other or new.lower() == old else f'"{new}"'
 
     return TOKEN_PATTERN.sub(rename, sql)

@@ -15,6 +15,7 @@ from persistence.schema.definitions import Definition, Kind
 from persistence.schema.differences import Comparison, Difference
 from persistence.schema.enum_types import EnumChanges, Labels
 from persistence.schema.rendering import (
+    IF_POSTGRESQL,
     render_alembic_operations,
     render_column_type,
     render_expression,
@@ -25,7 +26,6 @@ from persistence.table_derivation import VERSION_CHECK_NAME
 
 _SQLITE: Any = sa.create_engine("sqlite://", paramstyle="named").dialect
 _POSTGRESQL: Any = sa.create_engine("postgresql+psycopg://", paramstyle="named").dialect
-_IF_POSTGRESQL = 'if op.get_context().dialect.name == "postgresql":'
 _CHOICE_ADVICE = "A column with the type `Choice` needs no migration for its members."
 
 
@@ -55,7 +55,7 @@ def describe_enum_changes(changes: EnumChanges) -> Unwritten | None:
     """Describe the enum types and labels that the migrations lack. Its lines must run first."""
     if not changes.names:
         return None
-    lines = [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in changes.creations)]
+    lines = [IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in changes.creations)]
     if changes.additions:
         lines.append("    with op.get_context().autocommit_block():")
         lines += [f"        {_render_execution(each)}" for each in changes.additions]
@@ -182,7 +182,7 @@ def _render_constraint_for_postgresql(declared: Any, old: Definition | None) -> 
         statements.append(f"ALTER TABLE {table} DROP CONSTRAINT {name}")
     if declared is not None:
         statements.append(str(sa.schema.AddConstraint(declared).compile(dialect=_POSTGRESQL)))
-    return [_IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in statements)]
+    return [IF_POSTGRESQL, *(f"    {_render_execution(each)}" for each in statements)]
 
 
 def _render_index(difference: Difference) -> list[str]:

@@ -40,7 +40,7 @@ from persistence.schema.rendering import (
     render_item,
 )
 from persistence.schema.scratch import refusing_connections_of_migrations
-from persistence.schema.sqlite_sql import names_in
+from persistence.schema.sqlite_sql import operands_in
 from persistence.schema.unwritten import (
     describe_differences,
     describe_enum_changes,
@@ -141,14 +141,17 @@ def _find_users_of_dropped_columns(
     parts: Sequence[Definition], operations: list[Any]
 ) -> list[Definition]:
     """Return the checks, formulas and indexes that name a column which these operations drop."""
+    # Beside a new column, it may have been renamed. A rename keeps them all.
+    extended = {each.table_name for each in operations if isinstance(each, ops.AddColumnOp)}
     drops = [each for each in operations if isinstance(each, ops.DropColumnOp)]
+    drops = [each for each in drops if each.table_name not in extended]
     dropped_indexes = {each.index_name for each in operations if isinstance(each, ops.DropIndexOp)}
     users = []
     for part in parts:
         columns = {each.column_name.lower() for each in drops if each.table_name == part.table.name}
         is_condition = part.kind is Kind.FORMULA or part.text.startswith("CHECK")
         is_left_index = part.kind is Kind.INDEX and part.name not in dropped_indexes
-        if (is_condition or is_left_index) and columns & names_in(part.text):
+        if (is_condition or is_left_index) and columns & operands_in(part.text):
             users.append(part)
     return users
 

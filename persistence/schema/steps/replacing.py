@@ -36,10 +36,16 @@ _SELECT_DEPENDENTS = sa.text("""
         OR contype = 'x' AND ('pg_class'::regclass, conindid) IN (TABLE dependents)
     )
     UNION ALL
-    SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid), true
+    SELECT 'DROP INDEX ' || indexrelid::regclass,
+        replace(pg_get_indexdef(indexrelid), ' ON ONLY ', ' ON '), true
     FROM pg_index
     WHERE ('pg_class'::regclass, indexrelid) IN (TABLE dependents) AND NOT indisexclusion
     ORDER BY is_late
+""")
+_SELECT_REPLICA_IDENTITY = sa.text("""
+    SELECT format('ALTER TABLE %s REPLICA IDENTITY USING INDEX %I', indrelid::regclass, relname)
+    FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid
+    WHERE indrelid = to_regclass(:table) AND indisreplident
 """)
 _SELECT_COLUMN = sa.text("""
     SELECT nullif(attcollation, typcollation)::regcollation::text AS collation,
@@ -62,7 +68,8 @@ def set_formula(table: str, column: str, formula: sa.Computed | None) -> None:
     """Give a column another formula, and compute its values anew. Its indexes and constraints stay.
 
     On PostgreSQL, the column is dropped and added again, so it becomes the last one. The step
-    fails if a view or a trigger depends on it, or if it has privileges of its own.
+    fails if a view or a trigger depends on it, or if it has privileges of its own. Its extended
+    statistics, and the comments on its indexes and constraints, are lost.
 
     Args:
         table: The name of the table.
@@ -118,7 +125,8 @@ def set_enum_labels(name: str, labels: Sequence[str]) -> None:
     """Replace an enum type of PostgreSQL by one with these labels. On SQLite, do nothing.
 
     Use it to remove labels, or to change their order. It rewrites the tables that use the type,
-    and fails if a row has a label that is removed. Stop the previous release first.
+    and fails if a row has a label that is removed. Stop the previous release first. The comments on
+    the type, and on the indexes and constraints of its columns, are lost.
 
     Args:
         name: The name of the type, as SQL has it.
@@ -149,8 +157,11 @@ def set_enum_labels(name: str, labels: Sequence[str]) -> None:
 def _without_dependents(table: str, column: str) -> Iterator[None]:
     """Drop the constraints and indexes that use a column, and create them again after a block."""
     dependents = op.get_bind().execute(_SELECT_DEPENDENTS, {"table": table, "column": column}).all()
+    replica_identity = op.get_bind().scalar(_SELECT_REPLICA_IDENTITY, {"table": table})
     for each in dependents:
         run_sql(each.drop)
     yield
     for each in reversed(dependents):
         run_sql(each.create)
+    if replica_identity:
+        run_sql(replica_identity)

@@ -310,6 +310,15 @@ def test_a_migration_that_was_undone_or_is_put_first_is_not_skipped(
     assert "but not 0000_first, 0002_lower" in merged.stops(production)
 
 
+def test_a_column_that_is_created_again_proves_nothing(releases, make_database, tmp_path):
+    production = make_database(releases["third"])
+    merged = releases["third"].release(tmp_path)
+    insert_before_size(merged, "0002_lower")
+    steps = "drop_column('orders', 'value'); op.add_column('orders', sa.Column('value', sa.Text))"
+    edit(merged.migrations / "0002_lower.py", "execute.*", steps)
+    assert "but not 0002_lower" in merged.stops(production)
+
+
 def test_a_rollback_across_a_squash_of_the_last_migrations(releases, make_database, tmp_path):
     squashed = releases["first"].release(tmp_path)
     squashed.add("both", COLOUR, SIZE)

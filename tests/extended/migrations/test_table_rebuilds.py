@@ -124,8 +124,9 @@ def test_a_trigger_and_an_index_serve_the_rest_of_the_migration(shop):
         (["ALTER TABLE items DROP COLUMN mail"], []),
         (["DROP TABLE log", "CREATE TABLE log (other TEXT, more TEXT)"], []),
         ([TRIGGER.replace("noted", "noted_anew")], [(1,)]),
+        (["INSERT INTO items (id) VALUES (1)", "DELETE FROM log", TRIGGER], [(1,)]),
     ],
-    ids=["column", "table", "other name"],
+    ids=["column", "table", "other name", "pause"],
 )
 def test_a_migration_that_relies_on_a_loss_builds_a_new_database(
     shop, tmp_path, statements, logged

@@ -358,3 +358,55 @@ def test_a_column_can_be_dropped_that_a_check_a_formula_and_an_index_have_named(
     shop.migrate()
     assert shop.new_migration() == NOTHING
     assert_refused(shop, "(1, 1, 'a')")
+
+
+def test_a_renamed_column_or_a_namesake_of_a_function_takes_nothing_with_it(shop):
+    parts = (
+        'sa.CheckConstraint("length(mail) > spare", name="mail")',
+        'sa.Column("size", sa.Integer, sa.Computed("length(mail)", persisted=True))',
+    )
+    begin(shop, items('sa.Column("spare", sa.Integer)', 'sa.Column("length", sa.Integer)', *parts))
+    without_length = items('sa.Column("spare", sa.Integer)', *parts)
+    for source in (without_length, without_length.replace("spare", "least")):
+        shop.declare(source)
+        written = shop.write_migration().read_text()
+        assert "set_formula" not in written
+        assert "drop_constraint" not in written
+
+
+def test_the_script_for_a_second_table_with_an_enum_runs(shop):
+    begin(shop, items(state("OPEN")))
+    first = shop.newest.stem
+    shop.declare(items(state("OPEN")) + f'sa.Table("shelves", metadata, {state("OPEN")})')
+    shop.write_migration()
+    said = shop.run(shop.urls[0], "alembic", "upgrade", f"{first}:heads", "--sql")
+    with connect(shop.urls[0]) as connection:
+        connection.exec_driver_sql(
+            said[said.index("BEGIN;") : said.rindex("COMMIT;")],
+            execution_options={"no_parameters": True},
+        )
+        assert connection.scalar(text("SELECT count(state) FROM shelves")) == 0
+
+
+def test_the_steps_keep_the_index_of_a_partitioned_table_and_a_replica_identity(shop):
+    statements = """
+        CREATE TYPE mood AS ENUM ('a', 'b');
+        CREATE TABLE items (id int, count int, mail mood DEFAULT 'a') PARTITION BY RANGE (id);
+        CREATE TABLE all_items PARTITION OF items DEFAULT;
+        CREATE UNIQUE INDEX ix_items ON items (id, mail);
+        CREATE TABLE sums (id int, sum int NOT NULL GENERATED ALWAYS AS (id) STORED);
+        CREATE UNIQUE INDEX ix_sums ON sums (sum);
+        ALTER TABLE sums REPLICA IDENTITY USING INDEX ix_sums
+    """
+    shop.write_by_hand(
+        "from persistence import steps",
+        f"op.execute({statements!r})",
+        'steps.set_enum_labels("mood", ["b", "a"])',
+        'steps.set_formula("sums", "sum", sa.Computed("id + 1", persisted=True))',
+    )
+    shop.run(shop.urls[0], "shop", "migrate")
+    with connect(shop.urls[0]) as connection:
+        query = "SELECT indexrelid::regclass::text FROM pg_index WHERE indisreplident"
+        assert connection.scalar(text(query)) == "ix_sums"
+        with pytest.raises(IntegrityError):
+            connection.execute(text("INSERT INTO items (id) VALUES (1), (1)"))
