@@ -187,9 +187,14 @@ def test_short_blocks_in_a_row_do_not_end_the_process_and_delay_no_result(
 
 def test_short_blocks_in_a_row_end_the_process_before_a_lease_ends(places_of, task, monkeypatch):
     may_end = threading.Event()
+    begun, all_have_begun = [], asyncio.Event()
 
     async def block_briefly(self, task):
-        await asyncio.sleep(0)
+        # They must block in one turn of the loop, however slowly they are started.
+        begun.append(self)
+        if len(begun) == 50:
+            all_have_begun.set()
+        await all_have_begun.wait()
         may_end.wait(0.2)
 
     def collect_and_check():
