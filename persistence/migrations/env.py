@@ -70,7 +70,7 @@ def refuse_column_type_changes(draft: MigrationScript) -> None:
 
 
 def remember_step(ctx: MigrationContext, **_step: object) -> None:
-    """Store what the database has had, as `migrate` does. Alembic passes `ctx` by its name."""
+    """Store the applied migrations, as `migrate` does. Alembic passes `ctx` by its name."""
     if not ctx.as_sql:
         remember_applied(history, connection)
 

@@ -75,7 +75,7 @@ class Attachments:
         self._losses: list[str] = []
 
     def note(self, table: str, dropped_columns: set[str]) -> None:
-        """Remember those of a table that is about to be dropped."""
+        """Remember the indexes and triggers of a table that is about to be dropped."""
         columns = column_names(self._connection, table)
         for type_, name, sql in self._connection.execute(
             _SELECT_UNREFLECTED, {"table": table}
@@ -89,7 +89,7 @@ class Attachments:
                 self._dropped.append(attachment)
 
     def restore(self) -> None:
-        """Create again all whose columns still exist."""
+        """Create each dropped index and trigger again, if its columns still exist."""
         dropped, self._dropped = self._dropped, []
         for each in dropped:
             if self._is_settled(each):
@@ -100,7 +100,7 @@ class Attachments:
                 self._dropped.append(each)
 
     def give_way(self, statement: str) -> None:
-        """Drop or forget those that a migration's next statement replaces or would break."""
+        """Drop or forget the indexes and triggers that the next statement replaces or breaks."""
         match leading_words(statement):
             case ["drop", "index" | "trigger" as type_, name, *_]:
                 self._dropped = [

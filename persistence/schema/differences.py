@@ -27,8 +27,8 @@ from persistence.schema.table_rebuilds import RebuildKeeper
 from persistence.table_derivation import DERIVED_COLUMN
 from persistence.tables import WORKER_TABLES
 
-# What SQLite does not show, in the source of a migration. A value that depends on the database, as
-# a generated default may, is no such thing. Nor is a column's type, which is compared as declared.
+# Finds the features of PostgreSQL in a migration's source. It passes over column types, which are
+# compared as declared, and over a value for each database, as a generated default has.
 _POSTGRESQL_PATTERN = re.compile(
     r"""
     \b(postgresql_\w+|deferrable|match)=

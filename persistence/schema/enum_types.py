@@ -23,7 +23,7 @@ class Labels(NamedTuple):
 
 @dataclass
 class EnumChanges:
-    """What makes a database's enum types fit the declared ones.
+    """The changes that make a database's enum types fit the declared ones.
 
     Attributes:
         names: The types that are created or extended.

@@ -97,7 +97,7 @@ def _find_inserted(
     gaps = (history.ancestors_of(stored & applied) & history.project_revisions) - stored
     if not gaps:
         return gaps
-    # A squash may have built the database. It then has the tables of what that has replaced.
+    # A squash may have built the database. It then has the replaced migrations' tables.
     proven = gaps & _find_proven(history, connection)
     first = {name for name in gaps if stored.isdisjoint(history.ancestors_of({name}))}
     squashed = proven | first if first & proven else proven

@@ -32,8 +32,8 @@ _SELECT_EXTENSIONS = sa.text("""
         || extnamespace::regnamespace
     FROM pg_extension ORDER BY oid
 """)
-# This role has rights only in the database at hand. So a migration cannot change what all
-# databases of the server share, such as roles and their settings.
+# This role has rights only in the database at hand. So a migration cannot change the
+# server's roles, their settings, or another database.
 _ROLE = "pg_database_owner"
 _ROLE_CHANGE_PATTERN = re.compile(
     r"""
@@ -92,7 +92,7 @@ def _copy_surroundings(real: sa.Connection, copy: sa.Connection, own_schema: str
         schema = copy.dialect.identifier_preparer.quote_identifier(name)
         copy.exec_driver_sql(f"CREATE SCHEMA IF NOT EXISTS {schema} AUTHORIZATION {_ROLE}")
     for statement in real.scalars(_SELECT_EXTENSIONS).all():
-        # Some need a superuser, or one certain database. A migration that needs them says so.
+        # Some need a superuser, or one certain database. A migration that needs one then fails.
         with suppress(sa.exc.DBAPIError):
             copy.exec_driver_sql(statement)
 

@@ -1,4 +1,4 @@
-"""Keeps what Alembic's `batch_alter_table` would lose when it rebuilds a table on SQLite.
+"""Keeps all parts of a table that Alembic's `batch_alter_table` rebuilds on SQLite.
 
 Alembic creates a new table from the reflection of the old one, copies the rows, drops the old
 table, renames the new one, and creates its indexes. This module follows those statements.
@@ -73,7 +73,7 @@ class RebuildKeeper:
             yield
 
     def finish(self, **_step: object) -> None:
-        """Restore the rest of what the batches of a migration have dropped.
+        """Restore the remaining indexes and triggers at the end of a migration.
 
         Raises:
             MigrationStopped: Something cannot be kept.
@@ -123,7 +123,7 @@ class RebuildKeeper:
         self._attachments.give_way(sql)
 
     def _begin_rebuild(self, new: sa.Table) -> None:
-        """If a new table is to replace another, complete it, and note what goes with the other."""
+        """Complete a table that is to replace another, and note the old indexes and triggers."""
         old = self._connection.scalar(_SELECT_REPLACED, {"new": new.name})
         if old is None or old in worker_table_names:
             return

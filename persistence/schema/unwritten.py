@@ -83,7 +83,7 @@ def render_removal(part: Definition) -> list[str]:
 
 
 def _position(difference: Difference) -> tuple[Any, ...]:
-    """Sort what is dropped first: it may be in the way, as a column's default is of a formula."""
+    """Sort removals first: a column cannot get a formula while it has a default, for example."""
     kind, table, name, _ = difference.part
     return difference.new is not None, list(Kind).index(kind), table.name, name or ""
 
@@ -178,7 +178,8 @@ def _render_constraint_for_postgresql(declared: Any, old: Definition | None) -> 
     statements = []
     if old:
         preparer = _POSTGRESQL.identifier_preparer
-        table, name = preparer.format_table(old.table), preparer.quote(old.name)
+        table = preparer.format_table(old.table)
+        name = preparer.quote(old.name)
         statements.append(f"ALTER TABLE {table} DROP CONSTRAINT {name}")
     if declared is not None:
         statements.append(str(sa.schema.AddConstraint(declared).compile(dialect=_POSTGRESQL)))

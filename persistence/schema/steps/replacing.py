@@ -1,4 +1,4 @@
-"""Migration helpers that replace a formula or an enum type, and keep what depends on it."""
+"""Migration helpers that replace a formula or an enum type, and keep indexes and constraints."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -85,7 +85,8 @@ def set_formula(table: str, column: str, formula: sa.Computed | None) -> None:
         rebuild_sqlite_table(table, column, partial(_replace_formula, clause))
         return
     check_deferred_constraints(table)
-    table, name = quote_sql_identifier(table), quote_sql_identifier(column)
+    table = quote_sql_identifier(table)
+    name = quote_sql_identifier(column)
     if formula is None:
         run_sql(f"ALTER TABLE {table} ALTER COLUMN {name} DROP EXPRESSION IF EXISTS")
         return
