@@ -1,4 +1,4 @@
-"""The chart in `docs/explanation/benchmarks.md`; the figures of that page are written by hand."""
+"""The chart in `maintainers/benchmarks.md`; the figures of that page are written by hand."""
 
 from pathlib import Path
 
@@ -6,7 +6,7 @@ from benchmarks.chart import chart
 from benchmarks.results import Results
 from benchmarks.systems import CEILINGS, DEADLINE_SYSTEMS, ON_SQLITE, OURS
 
-_CHART = Path(__file__).parents[1] / "docs/explanation/benchmarks.svg"
+_CHART = Path(__file__).parents[1] / "maintainers/benchmarks.svg"
 
 
 def write(results: Results) -> None:

@@ -1,4 +1,4 @@
-"""Reads the keys of `--json` from the code that makes them, for docs/reference/json-output.md.
+"""Reads the keys of `--json` from the code that makes them, for `--help`.
 
 A class has a key for each field, and explains it under `Attributes:` in its docstring. A function
 that builds a dictionary explains each key under `JSON keys:`, as `name (type): meaning`. In such a
@@ -74,21 +74,20 @@ class Shape:
     base: str = ""
     unprinted: Sequence[str] = ()
 
-    def rows(self) -> list[list[str]]:
-        """Return the name, the type and the meaning of each key."""
+    def describe_keys(self) -> dict[str, str]:
+        """Return the type and the meaning of each key, as `(type) meaning`."""
         keys = {}
         for source in self.sources:
             keys.update(_read_keys(source))
-        return [
-            [f"`{name}`", link_shapes(_json_type(hint)), re.sub(r"\bNone\b", "null", meaning)]
-            for name, (hint, meaning) in keys.items()
-            if name not in self.unprinted
-        ]
-
-    def value_lists(self) -> list[str]:
-        """Return each list in the docstrings that follows "`key` is one of these:"."""
-        text = "\n\n".join(getdoc(source) or "" for source in self.sources)
-        return re.findall(r"`\w+` is one of these:\n(?:\n.+)+", text)
+        texts = SHAPES[self.base].describe_keys() if self.base else {}
+        for name, (hint, meaning) in keys.items():
+            if name not in self.unprinted:
+                meaning_in_json = re.sub(r"\bNone\b", "null", meaning)
+                texts[name] = f"({_json_type(hint)}) {meaning_in_json}"
+        for source in self.sources:
+            for name, values in _read_values(source):
+                texts[name] += "".join(f"\n\n{value}" for value in values)
+        return texts
 
 
 OUTPUTS = {
@@ -158,15 +157,6 @@ SHAPES = {
 }
 
 
-def link_shapes(text: str) -> str:
-    """Turn each name of a shape in brackets into a link to its section."""
-    for title in set(re.findall(r"\[(.+?)\]", text)):
-        if title not in SHAPES:
-            raise ValueError(f"Add {title!r} to SHAPES in tools/json_keys.py.")
-        text = text.replace(f"[{title}]", f"[{title}](#{title.replace(' ', '-')})")
-    return text
-
-
 def read_attributes(documented: type) -> dict[str, str]:
     """Return the entries of the section `Attributes` of a class's docstring."""
     return dict(re.findall(r"(?m)^ {4}(\w+): (.+)$", _read_section(documented, "Attributes")))
@@ -188,6 +178,12 @@ def _read_keys(source: Source) -> dict[str, tuple[object, str]]:
     described = {path.rpartition(".")[2] for path, _, _ in entries}
     _refuse_undescribed(source, set(_written_keys(source)) - described)
     return {path: (json_type, meaning) for path, json_type, meaning in entries}
+
+
+def _read_values(source: Source) -> Iterator[tuple[str, list[str]]]:
+    """Yield each key that a docstring's list explains after "`key` is one of these:"."""
+    for name, items in re.findall(r"`(\w+)` is one of these:\n((?:\n.+)+)", getdoc(source) or ""):
+        yield name, [" ".join(item.split()) for item in items.split("\n- ")[1:]]
 
 
 def _refuse_undescribed(source: Source, names: set[str]) -> None:

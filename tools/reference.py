@@ -1,17 +1,18 @@
 """Writes the parts of the reference that come from the code: commands, JSON, settings and tables.
 
-`make reference` runs this. With `--check`, which `make lint` uses, it only reports outdated pages.
-The pages are committed, so that they can be read without building the site.
+`make reference` runs this. With `--check`, which `make lint` uses, it only reports outdated files.
+The files are committed, so that they can be read without building the site.
 """
 
 import ast
 import io
+import json
 import os
 import re
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import redirect_stderr
-from inspect import cleandoc, getsource
+from inspect import getsource
 from pathlib import Path
 from unittest.mock import patch
 
@@ -21,14 +22,15 @@ import sqlalchemy as sa
 from persistence import tables
 from tools import json_keys
 from tools.json_keys import read_attributes
-from worker.cli.commands import cli, options
+from worker.cli.commands import cli
+from worker.cli.commands.json_help import KEYS_FILE
+from worker.cli.commands.options import JSON_OPTION
 from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
 
 ROOT = Path(__file__).parents[1]
 _PAGE_PATTERN = re.compile(r"(.*<!-- generated [^\n]*\n).*(<!-- end of generated -->.*)", re.DOTALL)
 
-_COMMON_OPTIONS = [value for value in vars(options).values() if isinstance(value, click.Option)]
 # Unlike in `Settings`, these attributes are not all named after their variables.
 _CONSOLE_VARIABLES = {
     "host": "CONSOLE_HOST",
@@ -41,88 +43,29 @@ _CONSOLE_VARIABLES = {
 
 
 def describe_commands() -> list[str]:
-    """Return a section for each command, with the texts of its `--help`."""
-    blocks = ["## Common options", _option_table(_COMMON_OPTIONS)]
-    # An option that several commands share is described only once.
-    sections = dict.fromkeys(_COMMON_OPTIONS, "")
-    for words, command in _walk_commands(cli, ()):
-        name = " ".join(words)
-        level = "#" * (len(words) + 1)
-        blocks += [f"{level} {name}", _usage(name, command), cleandoc(command.help or "")]
-
-        shown = [each for each in command.params if isinstance(each, click.Option)]
-        shown = [each for each in shown if not each.hidden]
-        own = [each for each in shown if each not in sections]
-        shared = [each for each in shown if each in sections]
-        if own:
-            blocks.append(_option_table(own))
-        if shared:
-            blocks.append(_refer_to_options(shared, sections))
-        sections.update(dict.fromkeys(own, name))
-    return [block for block in blocks if block]
+    """Return a table with the first sentence of each command's `--help`."""
+    rows = [[f"`{name}`", each.get_short_help_str(100)] for name, each in cli.commands.items()]
+    return [_table(["Command", "Purpose"], rows)]
 
 
-def _walk_commands(
-    group: click.Group, words: tuple[str, ...]
-) -> Iterator[tuple[tuple[str, ...], click.Command]]:
+def _walk_commands(group: click.Group, prefix: str = "") -> Iterator[tuple[str, click.Command]]:
     for name, command in group.commands.items():
-        yield (*words, name), command
+        yield prefix + name, command
         if isinstance(command, click.Group):
-            yield from _walk_commands(command, (*words, name))
+            yield from _walk_commands(command, f"{prefix}{name} ")
 
 
-def _usage(name: str, command: click.Command) -> str:
-    """Return how a command is called, or nothing if it has no arguments."""
-    context = click.Context(command)
-    arguments = [piece for each in command.params for piece in each.get_usage_pieces(context)]
-    return f"`{name} {' '.join(arguments)}`" if arguments else ""
-
-
-def _option_table(shown: list[click.Option]) -> str:
-    context = click.Context(cli, show_default=True)
-    rows = []
-    for option in shown:
-        spelling, text = option.get_help_record(context) or ("", "")
-        default = re.search(r"\[default: ([^;\]]+)", text)
-        meaning = option.help or ""
-        if default:
-            meaning += f" Default: `{default[1]}`."
-        if option.required:
-            meaning += " Required."
-        # Not every renderer takes a pipe inside code in a table.
-        rows.append([f"`{spelling.removesuffix(' RANGE').replace('|', ' or ')}`", meaning])
-    return _table(["Option", "Meaning"], rows)
-
-
-def _refer_to_options(shared: list[click.Option], sections: dict[click.Option, str]) -> str:
-    """Name the options that are described elsewhere, with a link unless they are common."""
-    parts = []
-    for section in sorted({sections[option] for option in shared}, reverse=True):
-        names = ", ".join(f"`{each.opts[0]}`" for each in shared if sections[each] == section)
-        link = f"[`{section}`](#{section.replace(' ', '-')})"
-        parts.append(f"{names} as for {link}" if section else names)
-    return f"Also takes {'; '.join(parts)}."
-
-
-def describe_json_output() -> list[str]:
-    """Return what each command prints with `--json`, and a section for each shape of object."""
-    names = [
-        " ".join(words)
-        for words, command in _walk_commands(cli, ())
-        if any("--json" in each.opts for each in command.params)
-    ]
-    if unmatched := set(names) ^ set(json_keys.OUTPUTS):
+def describe_json_output() -> str:
+    """Return the file from which `--help` tells what each command prints with `--json`."""
+    names = {name for name, command in _walk_commands(cli) if JSON_OPTION in command.params}
+    if unmatched := names ^ set(json_keys.OUTPUTS):
         raise ValueError(f"Update OUTPUTS in tools/json_keys.py for {sorted(unmatched)}.")
-    outputs = [[f"`{name}`", json_keys.link_shapes(json_keys.OUTPUTS[name])] for name in names]
-    blocks = ["## Commands", _table(["Command", "Prints"], outputs)]
-    for title, shape in json_keys.SHAPES.items():
-        blocks.append(f"## {title.capitalize()}")
-        if shape.base:
-            blocks.append(
-                json_keys.link_shapes(f"Has the keys of [{shape.base}]. It adds or redefines:")
-            )
-        blocks += [_table(["Key", "Type", "Meaning"], shape.rows()), *shape.value_lists()]
-    return blocks
+    content = {
+        "generated": "by `make reference`, from the docstrings that tools/json_keys.py names",
+        "outputs": json_keys.OUTPUTS,
+        "shapes": {title: shape.describe_keys() for title, shape in json_keys.SHAPES.items()},
+    }
+    return json.dumps(content, indent=2, ensure_ascii=False) + "\n"
 
 
 def describe_settings() -> list[str]:
@@ -237,7 +180,6 @@ def _table(header: list[str], rows: list[list[str]]) -> str:
 
 PAGES: dict[str, Callable[[], list[str]]] = {
     "docs/reference/command-line.md": describe_commands,
-    "docs/reference/json-output.md": describe_json_output,
     "docs/reference/settings.md": describe_settings,
     "maintainers/tables.md": describe_tables,
 }
@@ -253,15 +195,15 @@ def render(name: str) -> str:
 
 
 def main() -> None:
-    """Write the outdated pages. With `--check`, exit with 1 at the first one instead."""
-    for name in PAGES:
-        path = ROOT / name
-        page = render(name)
-        if page == path.read_text(encoding="utf-8"):
+    """Write the outdated files. With `--check`, exit with 1 at the first one instead."""
+    texts = {ROOT / name: render(name) for name in PAGES}
+    texts[KEYS_FILE] = describe_json_output()
+    for path, text in texts.items():
+        if text == path.read_text(encoding="utf-8"):
             continue
         if "--check" in sys.argv:
-            sys.exit(f"{name} disagrees with the code. Run `make reference`.")
-        path.write_text(page, encoding="utf-8")
+            sys.exit(f"{path.relative_to(ROOT)} disagrees with the code. Run `make reference`.")
+        path.write_text(text, encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ def fill(event: CloudEvent) -> with_shards.Fill:
 
 def advised_id(mode):
     """Return the function for the first expression in the table's column "The id"."""
-    page = pages.page_path("reference/subscriptions.md").read_text()
+    page = (pages.ROOT / "examples/libraries/README.md").read_text()
     (row,) = re.findall(rf"^\| CloudEvents, {mode} mode .*", page, re.MULTILINE)
     expression = row.split("|")[4].split("`")[1]
     return lambda event: eval(expression, {"event": event, "headers": event.envelope.headers})

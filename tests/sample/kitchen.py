@@ -1,4 +1,4 @@
-"""The kitchen of docs/how-to/ask-another-component.md: `AGGREGATES=tests.sample.kitchen`."""
+"""The kitchen of the recipe `ask-another-component`: `AGGREGATES=tests.sample.kitchen`."""
 
 import os
 from dataclasses import dataclass

@@ -8,11 +8,11 @@ from typing import Any
 from structlog.contextvars import bound_contextvars, get_contextvars
 
 from domain import AggregateRoot, Change, Command, InternalCommand, Task, handles
-from tests.support import pages
+from tests.support import recipes
 from worker import Aggregate, AsyncTaskHandler, Schedule, TaskHandler
 
 listing: dict[str, Any] = {"__name__": __name__}
-exec(pages.files("how-to/log-and-report-errors.md")["shop/domain/shop_handler.py"], listing)
+exec(recipes.files("log-and-report-errors")["shop/domain/shop_handler.py"], listing)
 
 
 @dataclass(frozen=True, kw_only=True)

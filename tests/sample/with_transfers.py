@@ -1,6 +1,6 @@
-"""Wallets on shards, whose money moves by the subscription that a page of the manual shows.
+"""Wallets on shards, whose money moves by the subscription that docs/reference/restore.md shows.
 
-`$PAGE` and `$EXAMPLE` name that listing. Its exchange is replaced by `$EVENT_EXCHANGE`.
+Its exchange is replaced by `$EVENT_EXCHANGE`.
 """
 
 import os
@@ -69,9 +69,9 @@ class PurseHandler(CommandHandler[Purse]):
 
 
 def _subscriptions_of_page() -> tuple[Subscription, ...]:
-    if "PAGE" not in os.environ:
+    if "EVENT_EXCHANGE" not in os.environ:
         return ()
-    listing = pages.example(os.environ["PAGE"], os.environ["EXAMPLE"])
+    listing = pages.example("reference/restore.md", "id-of-the-cause")
     names = {each.__name__: each for each in (message, UUID, Deposit, Envelope, Subscription)}
     namespace = {"__name__": __name__, **names}
     exec(listing.replace("shop.events", os.environ["EVENT_EXCHANGE"]), namespace)

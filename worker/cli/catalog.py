@@ -66,8 +66,8 @@ def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
         click.echo(escape_line(line), err=line in breaking_changes)
     if breaking_changes:
         raise click.ClickException(
-            f"Found {format_count_with_noun(len(breaking_changes), 'breaking change')}. See"
-            " docs/reference/compatible-changes.md."
+            f"Found {format_count_with_noun(len(breaking_changes), 'breaking change')}. To make"
+            " one on purpose, see docs/how-to/change-a-message.md#end-a-version."
         )
     if released:
         click.echo(f"The messages are compatible with: {', '.join(released)}.")

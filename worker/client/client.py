@@ -41,7 +41,9 @@ class Client:
 
     A program can create the client while the broker is down. Without `settings`, it can also do so
     in a module that the component reaches by `import` statements. Then only the first command
-    imports the component and reads the settings, which blocks even in a coroutine.
+    imports the component and reads the settings, which blocks even in a coroutine. A cycle that
+    leads through `import_module` or a third installed package ends in an `ImportError`: move the
+    task's import into its method then.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.

@@ -63,6 +63,12 @@ class ServiceHandler:
     has committed: a commit becomes real when the method has returned. It runs while other commands
     wait, and runs again after a lock or a crash. So put a call to another system into a `Task`.
 
+    A hook of `after_commit` runs after the real commit. It finds `session.info` and the session's
+    attributes as they were at its commit, including plain lists, sets and dicts. It finds any other
+    object as the handler has left it. If the handler commits twice, collect the hook's work in a
+    list. A flag or a set still has its value after the first commit, so the second hook misses a
+    value that was set again.
+
     Its events are the classes under `@message` in its body. Each is published with the field that
     is the key of its `Service`. The constructor takes only what `dependencies` gives.
 

@@ -28,7 +28,7 @@ SCRIPT = """if True:
             runpy.run_module("worker", run_name="__main__")
         return told.getvalue()
 
-    told = {" ".join(words): help_of(*words) for words in ([], ["run"], ["dead", "replay"])}
+    told = {name: help_of(*name.split()) for name in ("", "run", "dead replay", "dead list")}
     print(json.dumps([told, [*sys.modules]]))
 """
 
@@ -41,6 +41,7 @@ def test_help_imports_neither_drivers_nor_servers():
     assert "Commands:" in told[""]
     assert "--consumers" in told["run"]
     assert "--edit" in told["dead replay"]
+    assert "died_at" in told["dead list"]
     assert HEAVY & set(modules) == set()
 
 

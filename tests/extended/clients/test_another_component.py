@@ -1,4 +1,4 @@
-"""The shop of docs/how-to/ask-another-component.md asks a kitchen, while processes die.
+"""The shop of the recipe `ask-another-component` asks a kitchen, while processes die.
 
 The task process always has the user of the broker that docs/reference/security.md gives it.
 """
@@ -18,7 +18,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.sample import kitchen as kitchen_sample
-from tests.support import pages
+from tests.support import pages, recipes
 from tests.support.doctor import ManagedBroker
 from tests.support.errands import LONG_AGO
 from tests.support.new_project import NewProject
@@ -29,7 +29,7 @@ from tests.support.waiting import wait_for
 
 pytestmark = pytest.mark.server
 
-PAGE = "how-to/ask-another-component.md"
+RECIPE = "ask-another-component"
 TASK_USER = "component_tasks"
 TASK_PASSWORD = "s3cret"
 PATIENT_SECONDS = 25  # for a call that no test wants to time out
@@ -62,7 +62,7 @@ class AskKitchen2(Task):
 
 
 class Shop:
-    """The project of the page, with a running consumer and relay."""
+    """The project of the recipe, with a running consumer and relay."""
 
     def __init__(self, system: System, kitchen_queue: str, files: dict[str, str]) -> None:
         self.system = system
@@ -108,7 +108,7 @@ class Shop:
         return UUID(str(task_id))
 
     def count_listed(self, group: str) -> int:
-        """Count the tasks of the page's class that `waiting list` or `dead list` prints."""
+        """Count the tasks of the recipe's class that `waiting list` or `dead list` prints."""
         arguments = group, "list", "--type", "task.AskKitchen", "--json"
         return len(json.loads(self.system.call(*arguments, root=self._project.folder)))
 
@@ -157,20 +157,20 @@ def running_shop(
 
 @pytest.fixture
 def shop(kitchen: System, postgresql_database: str) -> Iterator[Shop]:
-    with running_shop(kitchen, "shop", postgresql_database, pages.files(PAGE)) as shop:
+    with running_shop(kitchen, "shop", postgresql_database, recipes.files(RECIPE)) as shop:
         yield shop
 
 
 def files_of_a_subscriber(name: str) -> dict[str, str]:
-    """Return the page's files with a subscription, for a project of this name."""
-    files = pages.files(PAGE)
+    """Return the recipe's files with a subscription, for a project of this name."""
+    files = recipes.files(RECIPE)
     files["shop/component.py"] += f"\nNAME = {name!r}\n"
     files["shop/component.py"] += SUBSCRIPTION
     return files
 
 
 def files_with_the_bare_id() -> dict[str, str]:
-    files = pages.files(PAGE)
+    files = recipes.files(RECIPE)
     named_id = 'uuid5(task.command_id, "shop.create-ticket")'
     assert named_id in files["shop/kitchen.py"]
     files["shop/kitchen.py"] = files["shop/kitchen.py"].replace(named_id, "task.command_id")
@@ -182,7 +182,7 @@ def files_with_a_second_task() -> dict[str, str]:
     files = files_with_the_bare_id()
     domain = files["shop/domain/meal.py"].replace("then(AskKitchen(", "then(AskKitchen2(")
     files["shop/domain/meal.py"] = domain + SECOND_TASK
-    _, method = pages.files(PAGE)["shop/kitchen.py"].split("class Kitchen(TaskHandler):")
+    _, method = recipes.files(RECIPE)["shop/kitchen.py"].split("class Kitchen(TaskHandler):")
     method = method.replace("AskKitchen", "AskKitchen2").replace("def ask", "def ask2")
     handler = files["shop/kitchen.py"].replace("AskKitchen, ", "AskKitchen, AskKitchen2, ")
     files["shop/kitchen.py"] = handler + method
@@ -375,7 +375,7 @@ def test_a_replayed_task_gets_the_outcome_of_the_kitchens_replay(
 
 def test_where_no_broker_is_an_attempt_fails_with_the_words_of_the_page(shop: Shop) -> None:
     words = "there is no connection to the broker"
-    assert f"`{words}`" in pages.page_path(PAGE).read_text()
+    assert f"`{words}`" in recipes.files(RECIPE)["shop/kitchen.py"]
     with socket.socket() as refusing:
         refusing.bind(("127.0.0.1", 0))
         url = f"amqp://guest:guest@127.0.0.1:{refusing.getsockname()[1]}/%2F"

@@ -1,4 +1,4 @@
-"""Tests of docs/how-to/mail.md, which test_how_to_pages.py copies into its project."""
+"""Tests of the recipe `mail`, which test_recipes.py copies into its project."""
 
 from collections.abc import Iterator
 from email import message_from_bytes

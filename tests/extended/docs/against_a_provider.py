@@ -1,4 +1,4 @@
-"""Tests of docs/how-to/http-call.md, which test_how_to_pages.py copies into its project."""
+"""Tests of the recipe `http-call`, which test_recipes.py copies into its project."""
 
 import json
 from collections.abc import Iterator

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import pages
+from tests.support import pages, recipes
 from tests.support.page_reader import (
     lend_environment,
     names_of_its_own,
@@ -76,7 +76,7 @@ def test_an_aggregate_moves_from_a_clone_to_a_project(sqlite_database: str, tmp_
 def test_the_example_of_a_task_passes_with_the_program_that_it_names(tmp_path: Path) -> None:
     venv = tmp_path / ".venv"
     settings = {"PAYMENTS_URL": "unused", **lend_environment(venv)}
-    files = {**pages.files("how-to/http-call.md"), **pages.files("reference/testing.md")}
+    files = {**recipes.files("http-call"), **pages.files("reference/testing.md")}
     with open_reader(tmp_path, venv, **settings) as reader:
         reader.run("worker init shop; cd shop; pip install -e .")
         for path, text in files.items():

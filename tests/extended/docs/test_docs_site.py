@@ -98,7 +98,7 @@ def test_every_listing_is_shown_as_a_listing(site: Path) -> None:
 
 
 def test_a_listing_of_a_file_has_its_name_as_title(site: Path) -> None:
-    page = (site / "how-to" / "second-aggregate.html").read_text()
+    page = (site / "how-to" / "own-settings.html").read_text()
     assert '<span class="filename">shop/component.py</span>' in page
 
 

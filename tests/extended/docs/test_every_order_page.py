@@ -5,7 +5,7 @@ from textwrap import dedent
 
 import pytest
 
-from tests.support import pages
+from tests.support import pages, recipes
 from tests.support.new_project import NewProject
 
 PAGE = "how-to/every-order.md"
@@ -23,7 +23,7 @@ def test_it(world):
 
 def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp_path):
     project = NewProject(tmp_path)
-    files = pages.files(PAGE)
+    files = recipes.files("every-order")
     for path, text in files.items():
         project.write(path, text)
     (command,) = pages.commands(PAGE)
@@ -44,14 +44,13 @@ def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_
     tmp_path, months
 ):
     project = NewProject(tmp_path)
-    files = pages.files(PAGE)
-    files["shop/component.py"] += pages.example(PAGE, "lists")
+    files = recipes.files("long-process")
     assert "paid_months == 36" in files[MEMBERSHIP]
     files[MEMBERSHIP] = files[MEMBERSHIP].replace("== 36", f"== {months}")
     for path, text in files.items():
         project.write(path, text)
-    names = "run sample", "run joint"
-    commands = [pages.example(PAGE, name).removeprefix("python -m ") for name in names]
+    (joint,) = re.findall("python -m (pytest .+)", files["joint/component.py"])
+    commands = ["pytest tests/test_membership.py -k memory", joint]
     for command in commands:
         assert "1 passed" in project.run(command)
 

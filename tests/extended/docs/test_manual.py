@@ -25,7 +25,7 @@ PAGES_WITH_PROGRAMS = [
 
 def files_with_links() -> list[Path]:
     nested = (path for folder in FOLDERS_WITH_LINKS for path in (ROOT / folder).rglob("*"))
-    paths = [*ROOT.iterdir(), *nested, *(ROOT / "examples").glob("*/*.md")]
+    paths = [*ROOT.iterdir(), *nested, *(ROOT / "examples").rglob("*")]
     suffixes = {*SUFFIXES_OF_TEXT_FILES, ".service"}
     return [path for path in paths if path.suffix in suffixes and "node_modules" not in path.parts]
 
@@ -48,7 +48,7 @@ def test_every_link_to_the_manual_resolves():
 
 
 def test_every_link_of_a_page_outside_the_site_resolves():
-    patterns = ("*.md", "*/README.md", "examples/*/README.md", "maintainers/**/*.md")
+    patterns = ("*.md", "*/README.md", "*/*/README.md", "maintainers/**/*.md")
     links = [
         (page.parent / (target or page.name), anchor)
         for pattern in patterns

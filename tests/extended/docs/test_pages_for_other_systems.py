@@ -12,7 +12,7 @@ from shutil import copy
 import pika
 import pytest
 
-from tests.support import interpreter, pages
+from tests.support import interpreter, pages, recipes
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -143,8 +143,8 @@ def test_a_program_stands_in_for_the_publisher_of_a_subscription(
     tmp_path: Path, make_system: Callable[..., System], postgresql_database: str
 ) -> None:
     project = create_project(tmp_path)
-    (project / "publish_event.py").write_text(pages.example(FOREIGN_EVENT_PAGE, "publisher"))
-    for name, text in pages.files(FOREIGN_EVENT_PAGE).items():
+    copy(ROOT / "examples" / "publish_event.py", project)
+    for name, text in recipes.files("foreign-event").items():
         (project / name).parent.mkdir(exist_ok=True)
         (project / name).write_text(text)
     system = make_system(postgresql_database, AGGREGATES="shop.component")

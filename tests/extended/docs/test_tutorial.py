@@ -8,7 +8,7 @@ from textwrap import indent
 
 import pytest
 
-from tests.support import installed, pages
+from tests.support import installed, pages, recipes
 from tests.support.page_reader import lend_environment, names_of_its_own, open_reader
 from tests.support.project import PACKAGES
 
@@ -60,8 +60,9 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
         reader.export(DATABASE_URL=postgresql_database)
         reader.follow(SECOND_PART)
 
-        reader.follow(pages.blocks("how-to/gherkin.md"))
-        assert "6 passed" in reader.output
+        for path, text in recipes.files("gherkin").items():
+            (reader.folder / path).write_text(text)
+        assert "2 passed" in reader.run("pytest tests/test_payment.py -k sqlite")
         for path in ("tests/test_messages.py", "tests/test_deadline.py"):
             (reader.folder / path).write_text(pages.files("reference/testing.md")[path])
             reader.run(f"pytest {path} -k sqlite")

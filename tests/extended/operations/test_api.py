@@ -8,7 +8,7 @@ import pytest
 
 import worker
 from tests.support.messages import update
-from tests.support.pages import example, page_path
+from tests.support.pages import ROOT, page_path
 from tests.support.replay_scenario import ReplayScenario
 from worker import api
 
@@ -32,7 +32,7 @@ def test_the_example_replays_the_dead_letters_that_mention_a_timeout(database, m
     monkeypatch.setattr(worker, "compose", lambda settings: scenario.component)
     monkeypatch.setitem(sys.modules, "shop", ModuleType("shop"))  # the scenario is the project
     namespace: dict[str, Any] = {"__name__": "__main__", "print": print_and_consume}
-    exec(example("how-to/dead-letters.md", "replay timeouts"), namespace)
+    exec((ROOT / "examples/replay_timeouts.py").read_text(), namespace)
 
     assert printed[:2] == ["0 of 1 sent", "1 of 1 sent"]
     assert printed[-1] == "done: 1 applied, 0 failed again"

@@ -97,19 +97,11 @@ def send(url: str, exchange: str, ids: list[str]) -> None:
 
 
 @pytest.mark.parametrize("aggregate_id", ["LAMP", "lamp", "007", "a/b", "Žofie", 0, 7, 2**53 + 1])
-def test_each_language_of_the_page_computes_the_same_routing_key(aggregate_id: int | str) -> None:
-    in_python, in_node, in_shell = (
-        pages.example("how-to/shards.md", f"routing-key-{language}")
-        for language in ("python", "node", "shell")
-    )
-    literal = f"{aggregate_id}n" if isinstance(aggregate_id, int) else json.dumps(aggregate_id)
-    programs = [
-        [PYTHON, "-c", f"{in_python}print(routing_key({aggregate_id!r}))"],
-        ["node", "-p", f"{in_node}routingKey({literal})"],
-        ["sh", "-c", f'aggregate_id="$0"; {in_shell}', str(aggregate_id)],
-    ]
-    keys = {subprocess.check_output(program, text=True).strip() for program in programs}
-    assert keys == {routing_key(aggregate_id)} == {shards_module.routing_key(aggregate_id)}
+def test_the_page_computes_the_routing_key(aggregate_id: int | str) -> None:
+    names = {}
+    exec(pages.example("how-to/shards.md", "routing-key-python"), names)
+    key = names["routing_key"](aggregate_id)
+    assert key == routing_key(aggregate_id) == shards_module.routing_key(aggregate_id)
 
 
 @pytest.mark.parametrize(

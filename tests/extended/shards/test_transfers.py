@@ -42,20 +42,11 @@ def copy_database(source, target):
         old.backup(new)
 
 
-@pytest.mark.parametrize(
-    ("page", "example"),
-    [
-        ("how-to/shards.md", "transfer-between-shards"),
-        ("reference/restore.md", "id-of-the-cause"),
-    ],
-)
-def test_a_transfer_that_is_repeated_after_a_restore_is_paid_once(shards, tmp_path, page, example):
+def test_a_transfer_that_is_repeated_after_a_restore_is_paid_once(shards, tmp_path):
     payees, payers = shards
     settings = {
         "AGGREGATES": with_transfers.__name__,
         "EVENT_EXCHANGE": payers.exchange,
-        "PAGE": page,
-        "EXAMPLE": example,
     }
     database = payers.database_url.removeprefix("sqlite:///")
     copy_database(database, tmp_path / "backup.db")

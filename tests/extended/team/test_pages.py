@@ -6,10 +6,11 @@ import os
 
 import pytest
 
+from examples.run_program import output_of
 from persistence.aggregates.identity_map import SavedEvent
 from tests.sample.with_reports import SENDERS_TEXT
 from tests.sample.with_tasks import Book, Booking, BookingHandler
-from tests.support import pages
+from tests.support import pages, recipes
 from tests.support.waiting import wait_for
 from worker.definition.reaction import Reaction
 from worker.runtime.exceptions import TaskTimeout
@@ -28,7 +29,7 @@ start_sentry()
 
 
 def test_the_setup_of_sentry_sends_no_data_of_a_sender(jobs):
-    script = pages.files("how-to/log-and-report-errors.md")["shop/tracker.py"] + TO_FILE
+    script = recipes.files("log-and-report-errors")["shop/tracker.py"] + TO_FILE
     jobs.send("command:raise", "task:raise")
     for role in "consume", "tasks":
         jobs.start(role, START_SCRIPT=script, SENTRY_DSN="http://key@127.0.0.1:9/1")
@@ -40,9 +41,7 @@ def test_the_setup_of_sentry_sends_no_data_of_a_sender(jobs):
 
 
 def test_a_timeout_ends_a_program(tmp_path):
-    names = {}
-    exec(pages.example("reference/tasks.md", "program"), names)
-    program = names["output_of"]("sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60")
+    program = output_of("sh", "-c", f"echo $$ > {tmp_path}/pid; exec sleep 60")
     with pytest.raises(TaskTimeout):
         asyncio.run(await_in_time(program, seconds=1))
     with pytest.raises(ProcessLookupError):

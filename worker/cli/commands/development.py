@@ -128,6 +128,12 @@ _new_migration_cli_command = lazy_cli_command(
 
     TEXT describes the migration. If one of the existing migrations runs only on PostgreSQL,
     DATABASE_URL must name such a database, to which all of them have been applied.
+
+    To compare the migrations with the classes, it builds the tables twice in an empty database.
+    For what only PostgreSQL has, that is a database ddd_component_scratch_... on the server of
+    DATABASE_URL, which needs the right CREATEDB. It gets your schemas and extensions, but no tables
+    of an application. Migrations run there with no rights on roles or other databases, and may not
+    change their role. It is dropped at the end, or after a kill by the next run.
     """,
     params=[Argument(["text"]), DRY_RUN_OPTION],
 )

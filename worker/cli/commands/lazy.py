@@ -8,6 +8,9 @@ from typing import Any
 
 import click
 
+from worker.cli.commands.json_help import CommandWithJson
+from worker.cli.commands.options import JSON_OPTION
+
 # These options are not passed to a command's function. Helpers read them with `shared_option`.
 SHARED_CLI_OPTION_NAMES = ("actor", "as_json", "yes")
 
@@ -33,7 +36,8 @@ def lazy_cli_command(
     """
     module_name, _, function_name = implementation.partition(":")
     callback = partial(import_and_run_cli_command, module_name, function_name)
-    return click.Command(name, callback=callback, help=help, params=list(params))
+    command_class = CommandWithJson if JSON_OPTION in params else click.Command
+    return command_class(name, callback=callback, help=help, params=list(params))
 
 
 def import_and_run_cli_command(module_name: str, function_name: str, /, **options: Any) -> None:

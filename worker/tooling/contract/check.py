@@ -56,8 +56,8 @@ def _parse_accepted_change(entry: dict[str, Any], path: Path) -> AcceptedBreakin
             )
     if entry["rule"] not in COMPATIBILITY_RULES_BY_ID:
         raise InvalidInput(
-            f"{path}: no rule is named {entry['rule']};"
-            " docs/reference/compatible-changes.md lists them."
+            f"{path}: no rule is named {entry['rule']}. Copy the name in brackets from the end of"
+            " the check's line."
         )
     return AcceptedBreakingChange(**{name: entry[name] for name in field_types})
 

@@ -13,7 +13,6 @@ import pytest
 from schemas.fields import Date, Decimal, Text, Timestamp
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.project import ROOT
 from worker.composition import compose
 from worker.tooling.contract.check import AcceptedBreakingChange, check_contract_compatibility
 from worker.tooling.contract.comparison import compare_asyncapi_documents
@@ -22,7 +21,6 @@ from worker.tooling.contract.rules import (
     COMPATIBILITY_RULES_BY_ID,
     SEVERITY_ERROR,
     SEVERITY_INFO,
-    SEVERITY_WARNING,
 )
 
 Said = dict[str, Any]
@@ -324,19 +322,6 @@ def test_an_exception_for_another_place_or_rule_excuses_nothing():
     assert len(report.errors) == 1
     assert report.notes == [
         f"warning: the exception for {other.rule} at {other.where} matches no change: remove it."
-    ]
-
-
-def test_the_page_of_changes_lists_each_rule_by_its_level():
-    _, *parts = (ROOT / "docs" / "reference" / "compatible-changes.md").read_text().split("\n## ")
-    listed = [re.findall(r"^\| `(.+)` \| (.+) \|$", part, re.MULTILINE) for part in parts]
-    assert listed == [
-        [
-            (rule.id, rule.change)
-            for rule in COMPATIBILITY_RULES_BY_ID.values()
-            if rule.level == level
-        ]
-        for level in (SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO)
     ]
 
 
