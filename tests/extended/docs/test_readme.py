@@ -11,7 +11,7 @@ from tests.support.page_reader import Reader, lend_environment, names_of_its_own
 from tests.support.project import ROOT, environment
 
 README = ROOT / "README.md"
-_, _, INSTALL, *BUILD, SEND, _ = pages.blocks(README)
+_, _, INSTALL, *BUILD, SEND, _, _ = pages.blocks(README)
 
 
 @pytest.fixture
@@ -53,17 +53,19 @@ def test_the_service_works_after_a_real_installation(reader: Reader, origin: str
 
 
 @pytest.mark.parametrize(
-    ("excerpt", "page", "path"),
+    ("excerpt", "program"),
     [
-        ("service", README, "shop/component.py"),
-        ("replacement", "how-to/adopt.md", "src/wallet/component.py"),
+        ("service", pages.files(README)["shop/component.py"]),
+        ("callback", pages.example("how-to/adopt.md", "finished src/wallet/consumer.py")),
+        ("replacement", pages.files("how-to/adopt.md")["src/wallet/component.py"]),
     ],
+    ids=["service", "callback", "replacement"],
 )
-def test_an_excerpt_has_only_lines_of_a_tested_program(excerpt, page, path) -> None:
+def test_an_excerpt_has_only_lines_of_a_tested_program(excerpt, program) -> None:
     def code(listing: str) -> set[str]:
         return {line.partition("#")[0].strip() for line in listing.splitlines()}
 
-    assert code(pages.example(README, f"excerpt of the {excerpt}")) <= code(pages.files(page)[path])
+    assert code(pages.example(README, f"excerpt of the {excerpt}")) <= code(program)
 
 
 def test_the_readme_the_tutorial_and_init_install_in_one_way(tmp_path: Path) -> None:

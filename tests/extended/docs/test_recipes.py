@@ -38,7 +38,7 @@ JOINED = (
     "tenants",
     "two-aggregates",
 )
-ALL = sorted(folder.name for folder in recipes.FOLDER.iterdir() if folder.is_dir())
+ALL = sorted(folder.name for folder in recipes.FOLDER.glob("[a-z]*/"))
 # These test the programs of two recipes against real servers.
 SERVER_TESTS = sorted(Path(__file__).parent.glob("against_*.py"))
 PUBLIC_MODULES = {*PACKAGES, "worker.testing"}

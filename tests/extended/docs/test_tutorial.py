@@ -14,7 +14,7 @@ from tests.support.project import PACKAGES
 
 INSTALL, *FIRST_PART = pages.blocks("tutorial/first-project.md")
 SECOND_PART = pages.blocks("tutorial/run-the-project.md")
-_, _, _, *README_SERVICE, _ = pages.blocks("../README.md")
+_, _, _, *README_SERVICE, _, _ = pages.blocks("../README.md")
 (REMOVE_SEATS,) = re.findall("`(rm .+?)`", pages.page_path("tutorial/first-project.md").read_text())
 PUBLIC_MODULES = ("domain", "schemas", "persistence", "worker", "worker.testing")
 
