@@ -52,4 +52,4 @@ def _adapt_link(page: str, link: re.Match[str]) -> str:
     if not path.exists():
         log.warning("%s links to %s, which is not there.", page, target)
     name = str(path.relative_to(ROOT))
-    return f"`{name}`" if text in name else f"{text} (`{name}`)"
+    return f"`{name}`" if text in (name, path.name) else f"{text} (`{name}`)"

@@ -23,7 +23,7 @@ from persistence import tables
 from tools import json_keys
 from tools.json_keys import read_attributes
 from worker.cli.commands import cli
-from worker.cli.commands.json_help import KEYS_FILE
+from worker.cli.commands.json_help import KEYS_FILE, SHAPE_NAME
 from worker.cli.commands.options import JSON_OPTION
 from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
@@ -60,10 +60,14 @@ def describe_json_output() -> str:
     names = {name for name, command in _walk_commands(cli) if JSON_OPTION in command.params}
     if unmatched := names ^ set(json_keys.OUTPUTS):
         raise ValueError(f"Update OUTPUTS in tools/json_keys.py for {sorted(unmatched)}.")
+    shapes = {title: shape.describe_keys() for title, shape in json_keys.SHAPES.items()}
+    named = SHAPE_NAME.findall(json.dumps([json_keys.OUTPUTS, shapes]))
+    if unknown := set(named) - set(shapes):
+        raise ValueError(f"Add {sorted(unknown)} to SHAPES in tools/json_keys.py.")
     content = {
         "generated": "by `make reference`, from the docstrings that tools/json_keys.py names",
         "outputs": json_keys.OUTPUTS,
-        "shapes": {title: shape.describe_keys() for title, shape in json_keys.SHAPES.items()},
+        "shapes": shapes,
     }
     return json.dumps(content, indent=2, ensure_ascii=False) + "\n"
 

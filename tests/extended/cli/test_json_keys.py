@@ -191,3 +191,9 @@ def test_a_command_without_an_entry_is_refused(monkeypatch):
     monkeypatch.setitem(cli.commands, "paint", click.Command("paint", params=[options.JSON_OPTION]))
     with pytest.raises(ValueError, match=r"OUTPUTS.*paint"):
         reference.describe_json_output()
+
+
+def test_an_output_that_names_no_known_shape_is_refused(monkeypatch):
+    monkeypatch.setitem(json_keys.OUTPUTS, "doctor", "One [paint].")
+    with pytest.raises(ValueError, match=r"paint.*SHAPES"):
+        reference.describe_json_output()

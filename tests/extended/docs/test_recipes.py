@@ -72,7 +72,7 @@ def read_team_settings(env: Env) -> Any:
     settings_class = make_dataclass("ShopSettings", [], bases=bases, frozen=True, kw_only=True)
     return settings_class(**{{name: value for part in parts for name, value in vars(part).items()}})
 """
-# A test that connects replaces these by the address of its own server.
+# The recipes require these. A test that connects replaces them by the address of its own server.
 PROJECT_SETTINGS = {"PAYMENTS_URL": "http://127.0.0.1:1", "SMTP_HOST": "unused"}
 PYPROJECT = """
 [tool.pytest.ini_options]
@@ -145,7 +145,7 @@ def project(tmp_path: Path) -> Path:
 @pytest.mark.long
 @pytest.mark.parametrize("name", JOINED)
 def test_a_recipe_works_in_a_new_project(name: str, tmp_path: Path) -> None:
-    project = NewProject(tmp_path)
+    project = NewProject(tmp_path, **PROJECT_SETTINGS)
     for path, text in recipes.files(name).items():
         project.write(path, text)
     assert " passed" in project.call("shop new migration tables", "pytest")
@@ -158,7 +158,8 @@ def test_a_recipe_works_in_a_new_project(name: str, tmp_path: Path) -> None:
 )
 def test_a_recipe_runs_in_its_own_folder(name: str) -> None:
     command = pages.example(recipes.FOLDER / "README.md", "test").removeprefix("python -m ")
-    result = interpreter.run(command.split(), environment(), recipes.FOLDER / name)
+    variables = environment(**PROJECT_SETTINGS)
+    result = interpreter.run(command.split(), variables, recipes.FOLDER / name)
     assert result.returncode == 0, result.stdout + result.stderr
 
 

@@ -11,13 +11,13 @@ from pathlib import Path
 import click
 
 KEYS_FILE = Path(__file__).with_name("json_keys.json")
+SHAPE_NAME = re.compile(r"\[([a-z ]+)\]")  # a kind of object, as in "An array of [dead letter]."
 
 _NOTATION = (
     "A release may add keys. A key without a value is there, with null. A time is a string in"
     " ISO 8601, with its offset. The keys of a plain object depend on your data. a.b is the key b"
     " of the object a, and a[].b is that key of each item in the array a."
 )
-_SHAPE_NAME = re.compile(r"\[([a-z ]+)\]")
 
 
 class CommandWithJson(click.Command):
@@ -43,10 +43,10 @@ def _name_without_program(context: click.Context) -> str:
 def _find_shapes(output: str, shapes: dict[str, dict[str, str]]) -> list[str]:
     """Return the kinds of object that an output names, and those that their keys name."""
     found = []
-    pending = _SHAPE_NAME.findall(output)
+    pending = SHAPE_NAME.findall(output)
     while pending:
         name = pending.pop(0)
         if name not in found:
             found.append(name)
-            pending += _SHAPE_NAME.findall(" ".join(shapes[name].values()))
+            pending += SHAPE_NAME.findall(" ".join(shapes[name].values()))
     return found

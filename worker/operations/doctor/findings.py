@@ -73,7 +73,8 @@ class CheckFinding(NamedTuple):
         JSON keys:
             code (string): The name of the problem or of the passed check, such as `no-consumer`. It
                 stays the same when the wording changes.
-            subject (string): The area that was checked, such as `broker`.
+            subject (string): The area that was checked: `settings`, `broker`, `topology`,
+                `database`, `processes` or `work`.
             state (string): `ok`, `warning`, `wrong`, or `unknown` if the check could not run.
             sentence (string): The whole description.
             headline (string): Its first sentence.

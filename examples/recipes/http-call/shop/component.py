@@ -14,4 +14,4 @@ TASK_HANDLERS = (Payments,)
 
 
 def read_team_settings(env: Env) -> PaymentSettings:
-    return PaymentSettings(payments_url=env.str("PAYMENTS_URL", "http://127.0.0.1:8080"))
+    return PaymentSettings(payments_url=env.str("PAYMENTS_URL"))

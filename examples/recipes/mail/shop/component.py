@@ -14,6 +14,4 @@ TASK_HANDLERS = (Mail,)
 
 
 def read_team_settings(env: Env) -> MailSettings:
-    return MailSettings(
-        smtp_host=env.str("SMTP_HOST", "localhost"), smtp_port=env.int("SMTP_PORT", 25)
-    )
+    return MailSettings(smtp_host=env.str("SMTP_HOST"), smtp_port=env.int("SMTP_PORT", 25))
