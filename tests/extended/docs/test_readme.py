@@ -47,7 +47,7 @@ def test_the_service_works_after_a_real_installation(reader: Reader, origin: str
     if origin == "wheel":
         requirement = f"{installed.built(reader.folder, 'wheel')}[project]"
     if origin == "git":
-        requirement = f"ddd-component[project] @ git+file://.{reader.folder}"
+        requirement = f"ddd-component[project] @ git+file://{reader.folder}"
     reader.run(INSTALL.text.replace(".[project]", requirement))
     build_and_try_the_service(reader)
 

@@ -63,7 +63,7 @@ def test_each_commit_has_a_version_wherever_it_is_built_and_where_it_runs(tmp_pa
 @pytest.mark.long
 def test_an_update_changes_the_code(tmp_path: Path) -> None:
     source, environment = installed.repository(tmp_path), installed.Environment(tmp_path / "there")
-    url = f"ddd-component @ git+file://.{source}"
+    url = f"ddd-component @ git+file://{source}"
     environment.install("--no-deps", url)
     (source / "worker" / "later.py").touch()
     installed.commit(source)

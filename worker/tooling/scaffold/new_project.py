@@ -175,8 +175,6 @@ def to_pip_url(remote: str, commit: str | None = None) -> str:
         url = Path(url).resolve().as_uri()
     # The URL goes into pyproject.toml, so it must not contain a password or token.
     url = re.sub(r"^(https?://)[^/]*@", r"\1", url)
-    # pip 23.0 requires a host in the URL. `.` satisfies it without naming one.
-    url = url.replace("file:///", "file://./")
     commit = commit or _commit_hash_from_version()
     if commit and "@" not in urlsplit(url).path:
         url = f"{url}@{commit}"

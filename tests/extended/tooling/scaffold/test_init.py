@@ -101,7 +101,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
 
     vcs = {"vcs": "git", "commit_id": "abc"}
     assert source(url="https://a.test/d", vcs_info=vcs) == "git+https://a.test/d@abc"
-    assert source(url="file:///srv/my%20d", vcs_info=vcs) == "git+file://./srv/my%20d@abc"
+    assert source(url="file:///srv/my%20d", vcs_info=vcs) == "git+file:///srv/my%20d@abc"
     assert source(url="https://a.test/d.whl", archive_info={}) == "https://a.test/d.whl"
     assert source(url="file:///home/me/d.whl", archive_info={}) is None
     assert source() is None  # it came from an index, where others may find something else
@@ -121,7 +121,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
         ("https://token@a.test/d.git", "git+https://a.test/d.git@abc"),
         ("git+https://a.test/d@v1", "git+https://a.test/d@v1"),
         ("ssh://git@a.test/d", "git+ssh://git@a.test/d@abc"),
-        ("/srv/my d", "git+file://./srv/my%20d@abc"),
+        ("/srv/my d", "git+file:///srv/my%20d@abc"),
         ("https://a.test/d-0.1.0.tar.gz", "https://a.test/d-0.1.0.tar.gz"),
     ],
 )
