@@ -299,6 +299,8 @@ def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
 
 def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(harness, monkeypatch):
     monkeypatch.setattr(lock_policy, "monotonic", lambda: 0.0)
+    # The first pause is so short that it can pass during the test.
+    monkeypatch.setattr(locked_commands, "FIRST_LOCK_RETRY_SECONDS", 2.0)
     harness.settle(1, objecting(REFUSED, 1))
     harness.make_all_due()
     harness.objection = locked_table("thing")
