@@ -383,7 +383,7 @@ def test_an_extension_can_be_restored_after_the_renaming(installation: Installat
     installation.shell("sed -Ei -e '/citext|cron/{w later.list' -e 'd}' objects.list")
     installation.run_step("restore-postgresql", ADMIN)
     installation.execute(ADMIN, EXTENSION_WITH_A_SCHEMA)
-    page = pages.page_path(RESTORE_PAGE).read_text()
+    page = (pages.ROOT / "deploy/postgresql/README.md").read_text()
     (command,) = re.findall(r"`(pg_restore [^`]*later.list[^`]*)`", page)
     installation.shell(command, PGUSER=ADMIN, DATABASE_NAME="component")
     assert installation.execute("application", MAY_USE_CRON) == [(True,)]
