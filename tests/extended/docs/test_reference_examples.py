@@ -16,6 +16,7 @@ from textwrap import indent
 
 import pytest
 
+from examples.run_program import output_of
 from tests.support import pages
 from tests.support.new_project import NO_SERVER, NewProject
 from tests.support.project import ROOT
@@ -388,9 +389,6 @@ def test_prometheus_accepts_the_configuration(tmp_path):
 
 @pytest.mark.parametrize("turns", [2, 100], ids=["while it starts", "while it runs"])
 def test_a_cancelled_coroutine_ends_its_program_and_the_children_of_that(tmp_path, turns):
-    names = {}
-    exec(listing("tasks", "program"), names)
-    output_of = names["output_of"]
     script = f"cd {tmp_path}; (touch begun; sleep 20; touch survived); true"
 
     async def cancel_program():
