@@ -56,7 +56,7 @@ def _walk_commands(group: click.Group, prefix: str = "") -> Iterator[tuple[str, 
 
 
 def describe_json_output() -> str:
-    """Return the file from which `--help` tells what each command prints with `--json`."""
+    """Return the content of `KEYS_FILE`: the output of each command, and the keys of each shape."""
     names = {name for name, command in _walk_commands(cli) if JSON_OPTION in command.params}
     if unmatched := names ^ set(json_keys.OUTPUTS):
         raise ValueError(f"Update OUTPUTS in tools/json_keys.py for {sorted(unmatched)}.")

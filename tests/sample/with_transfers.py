@@ -5,7 +5,6 @@ Its exchange is replaced by `$EVENT_EXCHANGE`.
 
 import os
 from dataclasses import dataclass
-from uuid import UUID
 
 from sqlalchemy import Engine
 
@@ -19,7 +18,6 @@ from worker import Aggregate, Envelope, Subscription
 @dataclass(frozen=True, kw_only=True)
 class Transfer(Command):
     wallet_id: int
-    transfer_id: UUID
     to_id: int
     cents: int
 
@@ -40,7 +38,6 @@ class PurseDTO:
 class Purse(AggregateRoot[PurseDTO]):
     @dataclass(frozen=True, kw_only=True)
     class Withdrawn:
-        transfer_id: UUID
         to_id: int
         cents: int
 
@@ -52,9 +49,7 @@ class Purse(AggregateRoot[PurseDTO]):
 class PurseHandler(CommandHandler[Purse]):
     @handles(Transfer)
     def transfer(self, command: Transfer) -> Change:
-        event = Purse.Withdrawn(
-            transfer_id=command.transfer_id, to_id=command.to_id, cents=command.cents
-        )
+        event = Purse.Withdrawn(to_id=command.to_id, cents=command.cents)
         return self.saved(self._add(command.wallet_id, -command.cents), event)
 
     @handles(Deposit)
@@ -72,7 +67,7 @@ def _subscriptions_of_page() -> tuple[Subscription, ...]:
     if "EVENT_EXCHANGE" not in os.environ:
         return ()
     listing = pages.example("reference/restore.md", "id-of-the-cause")
-    names = {each.__name__: each for each in (message, UUID, Deposit, Envelope, Subscription)}
+    names = {each.__name__: each for each in (message, Deposit, Envelope, Subscription)}
     namespace = {"__name__": __name__, **names}
     exec(listing.replace("shop.events", os.environ["EVENT_EXCHANGE"]), namespace)
     return namespace["SUBSCRIPTIONS"]

@@ -39,6 +39,8 @@ JOINED = (
     "two-aggregates",
 )
 ALL = sorted(folder.name for folder in recipes.FOLDER.glob("[a-z]*/"))
+WITH_GUIDE = [name for name in JOINED if pages.page_path(f"how-to/{name}.md").exists()]
+FILLING_MIGRATION = "shop/persistence/migrations/0002_fill_balances.py"
 # These test the programs of two recipes against real servers.
 SERVER_TESTS = sorted(Path(__file__).parent.glob("against_*.py"))
 PUBLIC_MODULES = {*PACKAGES, "worker.testing"}
@@ -180,6 +182,13 @@ def test_the_guides_show_only_lines_of_their_recipes() -> None:
     assert "second-aggregate" in compared
 
 
+@pytest.mark.parametrize("name", WITH_GUIDE)
+def test_no_listing_of_a_recipe_s_guide_escapes_the_tests(name: str) -> None:
+    blocks = pages.blocks(f"how-to/{name}.md")
+    listings = {block.argument for block in blocks if block.language == "python"}
+    assert listings - {FILLING_MIGRATION} == {"excerpt"}
+
+
 def test_the_manual_links_to_each_recipe() -> None:
     text = "".join(page.read_text() for page in pages.DOCS.rglob("*.md"))
     assert sorted(set(re.findall(r"\.\./examples/recipes/([\w-]+)", text))) == ALL
@@ -195,9 +204,8 @@ def test_a_component_may_only_subscribe(tmp_path: Path) -> None:
 
 
 def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:
-    path = "shop/persistence/migrations/0002_fill_balances.py"
     migration: dict[str, Any] = {}
-    exec(pages.files("how-to/projection.md")[path], migration)
+    exec(pages.files("how-to/projection.md")[FILLING_MIGRATION], migration)
     engine = create_engine("sqlite://")
     with engine.begin() as connection, Operations.context(MigrationContext.configure(connection)):
         execute = connection.exec_driver_sql

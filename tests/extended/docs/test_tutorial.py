@@ -62,7 +62,7 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
 
         for path, text in recipes.files("gherkin").items():
             (reader.folder / path).write_text(text)
-        assert "2 passed" in reader.run("pytest tests/test_payment.py -k sqlite")
+        assert "6 passed" in reader.run("pytest -q tests/test_payment.py")
         for path in ("tests/test_messages.py", "tests/test_deadline.py"):
             (reader.folder / path).write_text(pages.files("reference/testing.md")[path])
             reader.run(f"pytest {path} -k sqlite")

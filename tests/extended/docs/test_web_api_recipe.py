@@ -80,6 +80,7 @@ def test_an_expired_request_needs_a_new_key(make_system, sqlite_database, amqp_u
     files["shop/web.py"] += "EXPIRATION = timedelta(seconds=5)\n"
     for path, text in files.items():
         project.write(path, text)
+    assert "4 passed" in project.run("pytest tests/test_web.py")
     project.run("shop migrate")
     system = make_system(sqlite_database, AGGREGATES="shop.component", PYTHONPATH=str(ROOT))
     system.call("declare", root=project.folder)

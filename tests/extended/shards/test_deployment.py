@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 from collections import defaultdict
@@ -102,6 +103,10 @@ def test_the_page_computes_the_routing_key(aggregate_id: int | str) -> None:
     exec(pages.example("how-to/shards.md", "routing-key-python"), names)
     key = names["routing_key"](aggregate_id)
     assert key == routing_key(aggregate_id) == shards_module.routing_key(aggregate_id)
+
+    (in_shell,) = re.findall("`(printf .+?)`", pages.page_path("how-to/shards.md").read_text())
+    program = ["sh", "-c", f'id="$0"; {in_shell}', str(aggregate_id)]
+    assert subprocess.check_output(program, text=True).strip() == key
 
 
 @pytest.mark.parametrize(

@@ -26,10 +26,8 @@ def shards(amqp_url, postgresql_copies, migrated_sqlite_url, tmp_path):
 
 
 def transfer(cents):
-    ids = {"command_id": str(uuid4()), "transfer_id": str(uuid4())}
-    return SentCommand(
-        "wallet.Transfer", ids | {"wallet_id": PAYER, "to_id": PAYEE, "cents": cents}
-    )
+    body = {"command_id": str(uuid4()), "wallet_id": PAYER, "to_id": PAYEE, "cents": cents}
+    return SentCommand("wallet.Transfer", body)
 
 
 def balance(shard):

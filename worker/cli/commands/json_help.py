@@ -21,7 +21,7 @@ _NOTATION = (
 
 
 class CommandWithJson(click.Command):
-    """A command whose help ends with the keys that it prints with `--json`."""
+    """A command with the option `--json`. The keys of that JSON end the command's help."""
 
     def format_epilog(self, context: click.Context, formatter: click.HelpFormatter) -> None:
         described = json.loads(KEYS_FILE.read_bytes())

@@ -46,7 +46,7 @@ class Kitchen(TaskHandler):
         outcome = client.call(
             create,
             timeout=10,
-            # With these, the kitchen's history shows who has ordered.
+            # The correlation id and the headers let the kitchen's history show who has ordered.
             correlation_id=self.context.correlation_id,
             headers=self.context.headers,
         )

@@ -2,7 +2,8 @@ from worker.testing import World
 
 from shop.domain.wallet import Open, Overdraft, Transfer, WalletID
 
-ANN, BOB = WalletID(1), WalletID(2)
+ANN = WalletID(1)
+BOB = WalletID(2)
 
 
 def test_a_transfer_changes_both_wallets_or_neither(world: World) -> None:
