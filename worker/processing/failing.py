@@ -162,7 +162,10 @@ def record_rejection(
     code = rejection_code(rejection)
     reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
     attempt = attempts.current_attempt(item.message, batch.inbox.get(item.command_id))
-    failure_log.add("internal command rejected", item, attempt.number, code)
+    if item.message.callback_command:
+        failure_log.add("a callback has not acknowledged its message", item, attempt.number, code)
+    else:
+        failure_log.add("internal command rejected", item, attempt.number, code)
     failure_log.add_error(item, rejection, attempt, is_last=True)
     dead_letter = failure_texts.build_dead_letter(
         item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history

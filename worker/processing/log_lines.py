@@ -37,6 +37,8 @@ def command_log_line(
         "command_id": item.command_id,
         "aggregate_id": component.aggregate_id(item.command),
         "correlation_id": message.correlation_id or item.command_id,
+        # The sender of a callback's message knows none of our ids.
+        "message_id": message.message_id if message.callback_command else None,
     }
     return _build_log_line_with_ids(component, message.headers, event, ids) | more
 

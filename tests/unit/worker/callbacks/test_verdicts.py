@@ -6,6 +6,7 @@ from threading import Thread
 import pytest
 from sqlalchemy import event
 from sqlalchemy.orm import scoped_session
+from structlog.testing import capture_logs
 
 from domain.introspection import DefinitionError
 from tests.support.callbacks import Account
@@ -15,6 +16,8 @@ from tests.unit.persistence.held.judge import create_engine
 from worker import Callback
 from worker.composition import check_service_databases
 from worker.runtime.exceptions import SettingsError
+
+NOT_ACKNOWLEDGED = "a callback has not acknowledged its message"
 
 
 def ack(channel, tag):
@@ -112,6 +115,22 @@ def test_a_requeue_or_an_exception_undoes_all(consume, booking, end, words):
     assert (consumer.balance(), consumer.bodies()) == (10, [])
     assert words in consumer.reason()
     assert len(consumer.letters()[0]["attempts"]) == 2
+
+
+@pytest.mark.parametrize(
+    ("end", "events"),
+    [
+        (lambda channel, tag: channel.basic_reject(tag, False), [NOT_ACKNOWLEDGED]),
+        (lambda channel, tag: None, [NOT_ACKNOWLEDGED]),
+        (fail, ["attempt failed", "attempt failed, command given up"]),
+    ],
+)
+def test_the_log_names_a_failed_message_by_the_id_of_its_sender(consume, booking, end, events):
+    consumer = consume(booking(end))
+    with capture_logs() as lines:
+        consumer.run(message_id="booking-7")
+    warnings = [line for line in lines if line["log_level"] == "warning"]
+    assert [line["event"] for line in warnings if line.get("message_id") == "booking-7"] == events
 
 
 @pytest.mark.parametrize(
