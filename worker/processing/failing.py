@@ -163,9 +163,11 @@ def record_rejection(
     reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
     attempt = attempts.current_attempt(item.message, batch.inbox.get(item.command_id))
     if item.message.callback_command:
-        failure_log.add("a callback has not acknowledged its message", item, attempt.number, code)
+        event = "a callback has not acknowledged its message"
     else:
-        failure_log.add("internal command rejected", item, attempt.number, code)
+        event = "internal command rejected"
+    pointers = pointers_to_error(None, item.command_id)
+    failure_log.add(event, item, attempt.number, code, **pointers)
     failure_log.add_error(item, rejection, attempt, is_last=True)
     dead_letter = failure_texts.build_dead_letter(
         item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history

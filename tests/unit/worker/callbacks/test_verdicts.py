@@ -131,6 +131,7 @@ def test_the_log_names_a_failed_message_by_the_id_of_its_sender(consume, booking
         consumer.run(message_id="booking-7")
     warnings = [line for line in lines if line["log_level"] == "warning"]
     assert [line["event"] for line in warnings if line.get("message_id") == "booking-7"] == events
+    assert all(line["see"].endswith(f" command {line['command_id']}") for line in warnings)
 
 
 @pytest.mark.parametrize(
