@@ -68,9 +68,8 @@ class Callback(Service):
         id: Takes the same, and returns an id that is unique in this queue, or `NO_ID`. By default,
             a repeat has the same exchange, routing key, properties, headers and body. A message
             without a `message_id` is then never a repeat, nor is one with the header `x-death` or
-            `x-delay`: the callback may have delayed it. Your own function replaces these rules.
-            So if the callback publishes its message again for a delayed retry, **return `NO_ID`
-            when that comes back, or it is dropped as a repeat.** The second example does so.
+            `x-delay`: the callback may have delayed it. **Keep the default if the callback retries
+            a message by publishing it again.** With an equal id, the retry is dropped as a repeat.
         auto_ack: Whether a function that gives no verdict has succeeded.
         early_calls: Allow calls to other systems after a commit, although these cannot see it yet.
         metadata: As for a `Service`.
@@ -87,14 +86,6 @@ class Callback(Service):
         ```python
         SERVICES = (Callback("wallet.bookings", on_message, database=engine),)
         PUBLICATION_EXCHANGES = ("bank",)
-        ```
-
-        As `id`, this recognizes a repeat by its `message_id` alone, which must be unique:
-
-        ```python
-        def id_of(raw: RawMessage) -> object:
-            is_delayed = "x-death" in raw.headers or "x-delay" in raw.headers
-            return NO_ID if is_delayed or not raw.message_id else raw.message_id
         ```
     """  # noqa: E501 - a table
 

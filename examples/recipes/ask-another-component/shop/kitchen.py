@@ -46,7 +46,7 @@ class Kitchen(TaskHandler):
         outcome = client.call(
             create,
             timeout=10,
-            # The correlation id and the headers let the kitchen's history show who has ordered.
+            # The correlation id and the headers let the kitchen's history name the customer.
             correlation_id=self.context.correlation_id,
             headers=self.context.headers,
         )

@@ -2,8 +2,6 @@
 
 from datetime import UTC, datetime
 from decimal import Decimal
-from inspect import getdoc
-from textwrap import dedent
 
 import pytest
 from pika import BasicProperties
@@ -12,7 +10,7 @@ from sqlalchemy import event
 from tests.support.callbacks import Account
 from tests.support.databases import on_both
 from tests.support.old_callbacks import QUEUE, decoded
-from worker import NO_ID, Callback, RawMessage
+from worker import NO_ID
 
 DEATH = {"count": 1, "queue": "delay", "time": datetime(2026, 1, 2, tzinfo=UTC)}
 HEADERS = {
@@ -115,26 +113,6 @@ def test_the_id_decides_about_repeats(consume, id_of, message_id, call_count):
     consumer = consume(recording(calls), auto_ack=True, id=id_of)
     consumer.send(message_id=message_id)
     consumer.run(message_id=message_id)
-    assert len(calls) == call_count
-
-
-@pytest.mark.parametrize(
-    ("message_id", "second", "call_count"),
-    [
-        ("1", {"timestamp": 5}, 1),
-        ("1", {"headers": {"x-death": [DEATH]}}, 2),
-        ("1", {"headers": {"x-delay": -200}}, 2),
-        (None, {}, 2),
-    ],
-)
-def test_the_documented_id_drops_a_repeat_and_no_retry(consume, message_id, second, call_count):
-    listing = getdoc(Callback).split("```")[-2].removeprefix("python")
-    names = {"NO_ID": NO_ID, "RawMessage": RawMessage}
-    exec(dedent(listing), names)
-    calls = []
-    consumer = consume(recording(calls), auto_ack=True, id=names["id_of"])
-    consumer.send(message_id=message_id)
-    consumer.run(message_id=message_id, **second)
     assert len(calls) == call_count
 
 
